@@ -7,12 +7,10 @@ use std::path::Path;
 
 use leaseline::analysis::explore::{Explorer, Phase, format_count};
 use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::check::FindingId;
-use leaseline::report::{Expectation, Protection};
 use leaseline::run::write_outcome;
-use leaseline::scenario::Variant;
-use leaseline::scenario::quoted;
+use leaseline::scenario::{Expectation, Protection, Variant, quoted};
 use leaseline::trace::describe;
+use leaseline::verdict::FindingId;
 use leaseline::{Conclusion, Document, Options, Rating, Run, Scenario};
 use leaseline_course::judge::verify_lesson;
 use leaseline_design::assessment::wrap_after;

@@ -8,9 +8,7 @@
 use std::io::ErrorKind;
 
 use leaseline::analysis::explore::{Budget, Clocks, Conclusion, SearchTask, TestedAssumption};
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::quoted;
-use leaseline::scenario::{Keyword as _, parse_duration};
+use leaseline::scenario::{AvailabilityLimits, Keyword as _, parse_duration, quoted};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Options, Rating, Scenario};

@@ -87,6 +87,8 @@ pub mod run;
 pub mod sim;
 #[doc(hidden)]
 pub mod trace;
+#[doc(hidden)]
+pub mod verdict;
 
 // Reading a scenario.
 #[doc(inline)]
@@ -98,7 +100,6 @@ pub use {
 // Running it.
 #[doc(inline)]
 pub use {
-    check::{FindingId, Metric, Metrics, Rating, Severity, Verdict},
     report::{
         Cause, CauseKind, Event, Fate, Finding, Headline, MissingWrites, Overlap, Report, Warning,
         table,
@@ -107,13 +108,16 @@ pub use {
     sim::id::{FencingToken, ProcessId, RecordId},
     sim::protocol::{Outcome, Reason},
     trace::history::Operation,
+    verdict::{FindingId, Metric, Metrics, Rating, Severity, Verdict},
 };
 
 // Checking the run.
 #[doc(inline)]
-pub use report::{
+pub use run::Mismatch;
+#[doc(inline)]
+pub use scenario::{
     AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
-    ExpectedRead, ExpectedWrite, Mismatch, Protection,
+    ExpectedRead, ExpectedWrite, Protection,
 };
 
 // Exploring the design.

@@ -8,22 +8,21 @@
 
 use leaseline::Rating;
 use leaseline::analysis::explore::{Explorer, Options, without_faults};
-use leaseline::check::{FindingId, Verdict};
 use leaseline::model::client::Condition;
 use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::model::service::{KeywordSetting, System};
-use leaseline::report::AvailabilityLimits;
 use leaseline::run::{Run, compile};
 use leaseline::scenario::defaults::lease_settings;
 use leaseline::scenario::{
-    Action, CheckMethod, CheckStep, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset,
-    Resource, Scenario, Service, Step, Write, WriteElse, print,
+    Action, AvailabilityLimits, CheckMethod, CheckStep, Client, Errors, Fault, FenceOn, Pause,
+    PauseStart, Preset, Resource, Scenario, Service, Step, Write, WriteElse, print,
 };
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
 use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::describe;
+use leaseline::verdict::{FindingId, Verdict};
 
 // The positions in the scenario's lists of clients and resources.
 const HOLDER: ProcessId = ProcessId(0);

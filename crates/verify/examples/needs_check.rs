@@ -8,8 +8,7 @@
 use std::process::ExitCode;
 
 use leaseline::analysis::explore::Options;
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::Scenario;
+use leaseline::scenario::{AvailabilityLimits, Scenario};
 use leaseline::sim::time::Duration;
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_design::availability::{self, Availability, AvailabilityMetric, Tuning, tune};

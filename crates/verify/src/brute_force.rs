@@ -1,7 +1,7 @@
 //! A brute-force search for safety violations, used to check the explorer. The two share only the
 //! simulator and the monitors.
 
-use leaseline::check::{Monitors, Verdict};
+use leaseline::check::Monitors;
 use leaseline::run::{Plan, Simulator, compile, simulate};
 use leaseline::scenario::Scenario;
 use leaseline::sim::id::ProcessId;
@@ -11,6 +11,7 @@ use leaseline::sim::kernel::{
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{PauseInfo, RecordKind, Trace};
+use leaseline::verdict::Verdict;
 
 /// The start times and durations to try.
 pub struct Grid {

@@ -1,9 +1,8 @@
 //! Loads and runs scenarios for tests. These functions panic if a scenario is invalid.
 
 use leaseline::analysis::explore::Explorer;
-use leaseline::check::FindingId;
-use leaseline::report::Expectation;
-use leaseline::scenario::{Library, Preset, parse_duration, print};
+use leaseline::scenario::{Expectation, Library, Preset, parse_duration, print};
+use leaseline::verdict::FindingId;
 use leaseline::{Conclusion, Document, Options, Report, Run, Scenario};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_design::assessment::{Assessor, Detail, Stage};

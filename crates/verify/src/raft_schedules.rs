@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fastrand::Rng;
-use leaseline::check::{FindingId, is_linearizable};
+use leaseline::check::is_linearizable;
 use leaseline::report::Report;
 use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
@@ -22,6 +22,7 @@ use leaseline::sim::protocol::{
 };
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{RecordKind, Trace};
+use leaseline::verdict::FindingId;
 
 use crate::fixtures::has_finding;
 

@@ -4,9 +4,9 @@
 //! round of messages to a quorum.
 
 use crate::app::run::{Run, ShownScenario};
-use leaseline::check::Verdict;
 use leaseline::sim::protocol::ReadMode;
 use leaseline::trace::describe;
+use leaseline::verdict::Verdict;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
 /// A mode in which the scenario is invalid is left out.

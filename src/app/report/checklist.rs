@@ -6,12 +6,12 @@
 use crate::app::describe;
 use crate::app::run::ShownScenario;
 use leaseline::analysis::guarantee::{Access, Guarantee, Pattern};
-use leaseline::check::Verdict;
 use leaseline::model::client::Behavior;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::protocol::{LeaseSettings, Outcome};
 use leaseline::sim::time::Instant;
 use leaseline::trace::history::{Operation, PauseSpan};
+use leaseline::verdict::Verdict;
 
 /// A best practice and the scenario's result for it.
 #[derive(Clone, Debug, PartialEq, Eq)]

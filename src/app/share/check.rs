@@ -4,10 +4,9 @@
 //! user's *needs* (limits on availability, such as the failover time), and a protected design.
 
 use crate::app::document::version::Version;
-use leaseline::report::Protection;
 use leaseline::run::write_outcome;
 use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::{Errors, print};
+use leaseline::scenario::{Errors, Protection, print};
 use leaseline::sim::sort::SortCompact as _;
 use serde_json::{Value, json};
 

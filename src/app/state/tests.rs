@@ -11,12 +11,12 @@ use crate::app::edit::{Edit, Insertion, PauseEdit, PauseRef};
 use crate::app::lesson::{LessonCommand, LessonPosition};
 use crate::app::route::{Route, Settings, Ui};
 use crate::app::state::App;
-use leaseline::check::Verdict;
 use leaseline::model::resource::Check;
 use leaseline::scenario::PauseStart;
 use leaseline::sim::id::{ProcessId, ResourceId};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline::verdict::Verdict;
 use leaseline_draw::view::Stroke;
 use proptest::prelude::*;
 

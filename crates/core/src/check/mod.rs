@@ -2,13 +2,9 @@
 //!
 //! [`Monitors`] check records as they are produced and are the only source of findings.
 
-mod finding;
-mod metrics;
 pub(crate) mod monitors;
 #[cfg(test)]
 pub(crate) mod trace_builder;
 
-pub use finding::{FindingId, Rating, Severity, Verdict};
-pub use metrics::{Metric, Metrics};
 pub(crate) use monitors::{ClientSet, Evidence};
 pub use monitors::{IdleHolder, Monitors, RawFinding, Termination, is_linearizable};

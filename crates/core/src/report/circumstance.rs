@@ -2,7 +2,7 @@
 //!
 //! A circumstance is true of every row that the outcome counts. If the rows differ, there is none.
 
-use crate::check::{FindingId, RawFinding, Termination};
+use crate::check::{RawFinding, Termination};
 use crate::report::cause::Topic;
 use crate::report::facts::{Facts, only};
 use crate::report::hindrance::Hindrance;
@@ -18,6 +18,7 @@ use crate::sim::protocol::{
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{Grant, IdleState, Operation, RegisterOperation};
 use crate::trace::{RecordKind, WriteStep};
+use crate::verdict::FindingId;
 
 /// A fact of the trace about an [`Outcome`]. A lone [`ProcessId`] is the client that it is about.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,10 +3,10 @@
 //! [`cause`](crate::analysis::cause) finds them and puts them into words afterward.
 //! `leaseline_verify::reasons` tests each kind against the trace or a rerun.
 
-use crate::check::FindingId;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::Duration;
 use crate::trace::WriteStep;
+use crate::verdict::FindingId;
 
 /// The most important difference between a run and its rerun without one fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantNames)]

@@ -11,7 +11,7 @@
 //!
 //! Record ids increase through the trace, so comparing them orders events within one instant.
 
-use crate::check::{FindingId, Monitors, RawFinding, Termination};
+use crate::check::{Monitors, RawFinding, Termination};
 use crate::model::resource::Check;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
@@ -20,6 +20,7 @@ use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{Grant, History, Operation, PauseSpan};
 use crate::trace::{MonitorConfig, RecordKind, RunInfo, Trace};
+use crate::verdict::FindingId;
 
 /// A read-only view of one run.
 #[derive(Clone, Copy)]

@@ -1,8 +1,9 @@
 //! The findings in a report.
 
-use crate::check::{FindingId, RawFinding};
+use crate::check::RawFinding;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Duration, Instant};
+use crate::verdict::FindingId;
 
 /// A finding, with its evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]

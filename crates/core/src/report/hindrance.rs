@@ -2,7 +2,7 @@
 //!
 //! No fault is rerun for a wait. Its reason is the state that fills most of it.
 
-use crate::check::{FindingId, IdleHolder, RawFinding, Termination};
+use crate::check::{IdleHolder, RawFinding, Termination};
 use crate::report::facts::{Facts, merged};
 use crate::report::wait::{IdleWaiter, Wait, WaitState};
 use crate::sim::id::{ProcessId, RecordId};
@@ -10,6 +10,7 @@ use crate::sim::protocol::{GrantEnd, Note, RequestKind};
 use crate::sim::time::{Duration, Instant, Offset, TimeRange};
 use crate::trace::history::Grant;
 use crate::trace::{Record, RecordKind, Role};
+use crate::verdict::FindingId;
 
 /// The findings that say that a wait is too long.
 const WAIT_FINDINGS: [FindingId; 5] = [

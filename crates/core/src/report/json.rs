@@ -5,7 +5,6 @@
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-use crate::check::Metric;
 use crate::report::run::Report;
 use crate::report::story::story;
 use crate::report::table::{self, Content, Ground, Intent, LeaseState, Status};
@@ -14,6 +13,7 @@ use crate::sim::id::ProcessId;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::plain;
 use crate::trace::{Role, RunInfo, Trace, history};
+use crate::verdict::Metric;
 
 /// The scenario metadata that `run --json` prints with the report.
 #[derive(Clone, Copy, Debug)]

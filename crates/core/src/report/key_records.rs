@@ -1,7 +1,6 @@
 //! Selects the records behind a headline. A drawing keeps them on its axis and out of its folds,
 //! and playback stops at them.
 
-use crate::check::FindingId;
 use crate::report::facts::Facts;
 use crate::report::raft::RaftFacts;
 use crate::report::subject::Subject;
@@ -11,6 +10,7 @@ use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::Record;
 use crate::trace::history::{Grant, Operation};
+use crate::verdict::FindingId;
 
 /// More would leave playback no time for the events that set the scene.
 const MAX_KEY_RECORDS: usize = 8;

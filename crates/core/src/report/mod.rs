@@ -1,14 +1,12 @@
 //! The report of one run: everything that `run --json` prints and the page shows.
 //!
 //! Three things tell a run: the [`Headline`], the [`table`] of writes and the events of its [`story`].
-//! Their facts are values, which `wording` puts into words. [`compare`] checks a [`Report`] against
-//! an [`Expectation`].
+//! Their facts are values, which `wording` puts into words.
 
 mod cause;
 mod circumstance;
 #[doc(hidden)]
 pub mod evidence;
-mod expectation;
 mod facts;
 mod finding;
 mod hindrance;
@@ -32,10 +30,6 @@ mod wording;
 
 pub use cause::{Cause, CauseKind};
 pub(crate) use cause::{Topic, main_causes};
-pub use expectation::{
-    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
-    ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
-};
 pub use finding::Finding;
 pub use json::ReportHeader;
 pub use missing::{Fate, MissingWrites, Stop};

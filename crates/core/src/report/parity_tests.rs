@@ -2,11 +2,12 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{FindingId, Monitors};
+use crate::check::Monitors;
 use crate::fixtures;
 use crate::report::Report;
 use crate::run::Simulator;
 use crate::scenario::Document;
+use crate::verdict::FindingId;
 
 /// Runs a scenario, and checks that monitors reach the same result without a stored trace.
 fn run(scenario: &Value) -> Report {

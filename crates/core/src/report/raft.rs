@@ -5,7 +5,7 @@
 //! the period in which it counts on a majority of those promises, and so may answer reads without
 //! asking a quorum.
 
-use crate::check::{Evidence, FindingId, RawFinding};
+use crate::check::{Evidence, RawFinding};
 use crate::report::facts::{Facts, merged};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::ReadMode;
@@ -13,6 +13,7 @@ use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan};
 use crate::trace::{GroupInfo, RecordKind};
+use crate::verdict::FindingId;
 
 /// The change of leader that determines the verdict, as shown in the drawing.
 #[derive(Clone, Debug, PartialEq, Eq)]

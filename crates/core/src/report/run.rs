@@ -1,6 +1,6 @@
 //! Assembles the report of one run.
 
-use crate::check::{FindingId, Metrics, Monitors, Verdict};
+use crate::check::Monitors;
 use crate::report::cause::Cause;
 use crate::report::facts::Facts;
 use crate::report::finding::Finding;
@@ -16,6 +16,7 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::History;
 use crate::trace::{MonitorConfig, Record, RunInfo, Trace};
+use crate::verdict::{FindingId, Metrics, Verdict};
 
 /// An interval in which two or more clients believed they held the lease.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::{FindingId, RawFinding, Severity};
+use crate::check::RawFinding;
 use crate::report::facts::Facts;
 use crate::report::hindrance::MainHindrance;
 use crate::report::missing::MissingWrites;
@@ -14,6 +14,7 @@ use crate::report::table::Table;
 use crate::sim::id::RecordId;
 use crate::sim::protocol::{MessageName, Outcome, RequestKind};
 use crate::trace::history::{History, Operation};
+use crate::verdict::{FindingId, Severity};
 
 /// The event that the headline is about.
 #[derive(Clone, Copy)]

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{FindingId, RawFinding, Severity, Verdict};
+use crate::check::RawFinding;
 use crate::report::circumstance::Circumstance;
 use crate::report::facts::Facts;
 use crate::report::hindrance::{Hindrance, MainHindrance};
@@ -15,6 +15,7 @@ use crate::sim::id::ProcessId;
 use crate::sim::protocol::{self, LossSignal, Note};
 use crate::trace::history::Operation;
 use crate::trace::{RecordKind, WriteStep};
+use crate::verdict::{FindingId, Severity, Verdict};
 
 const ACCEPTED: Status = Status::Decided(protocol::Outcome::Accepted);
 const REJECTED: Status = Status::Decided(protocol::Outcome::Rejected);

@@ -4,7 +4,6 @@
 //! `new` is the end of the run. Grants are numbered from 1, so `write(A, 1)` is a write by A under
 //! the first grant.
 
-use crate::check::FindingId;
 use crate::check::trace_builder::{A, B, STORAGE, TraceBuilder, rejected, write};
 use crate::model::resource::{Check, ResourceKind};
 use crate::report::{Report, ReportHeader};
@@ -12,6 +11,7 @@ use crate::sim::id::{FencingToken, ValueId};
 use crate::sim::protocol::{Decision, ExitCause, GrantEnd, Note, Outcome, Reason};
 use crate::sim::time::Instant;
 use crate::trace::RecordKind;
+use crate::verdict::FindingId;
 
 /// The index of a scenario's first pause.
 const FIRST_PAUSE: u16 = 0;

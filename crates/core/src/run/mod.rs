@@ -3,6 +3,7 @@
 //! [`compile()`] resolves names and fills in defaults, which gives a [`Plan`]. A [`Simulator`] runs
 //! the plan. [`Scenario::run`] does both and checks the result.
 
+mod compare;
 mod compile;
 mod contents;
 mod coordinator;
@@ -12,6 +13,7 @@ mod outcome;
 mod plan;
 mod simulate;
 
+pub use compare::{Mismatch, compare};
 pub(crate) use compile::service_fault;
 pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;
@@ -20,9 +22,9 @@ pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
 
-use crate::report::{Event, Expectation, Mismatch, Report, Warning, compare, story};
+use crate::report::{Event, Report, Warning, story};
 use crate::run::ending::cut_off_clients;
-use crate::scenario::{Errors, Scenario, Timestamp};
+use crate::scenario::{Errors, Expectation, Scenario, Timestamp};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::Instant;
 use crate::trace::describe::TimeFormat;

@@ -4,17 +4,17 @@ use std::ops::Range;
 
 use serde_json::Value;
 
-use crate::check::{Metric, Verdict};
 use crate::codec;
-use crate::report::{
-    Bounds, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead, ExpectedWrite,
-};
 use crate::run::Run;
 use crate::scenario::error::Path;
 use crate::scenario::json::{Position, parse, pretty_print};
-use crate::scenario::{Document, Errors, Keyword as _, Scenario};
+use crate::scenario::{
+    Bounds, Document, Errors, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead,
+    ExpectedWrite, Keyword as _, Scenario,
+};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
+use crate::verdict::{Metric, Verdict};
 
 /// The keys of `expect` that are rewritten, in addition to the harm counts.
 const GENERATED_KEYS: [&str; 7] =

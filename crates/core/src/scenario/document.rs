@@ -3,11 +3,10 @@
 use serde_json::Value;
 
 use crate::codec::quoted;
-use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{
-    Errors, FigureOptions, Lesson, PatchStep, Scenario, json, lesson, patch, validate,
+    Errors, Expectation, FigureOptions, Lesson, PatchStep, Scenario, json, lesson, patch, validate,
 };
 
 /// The maximum number of variants in a file.

@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn accepts_every_duration_that_a_report_prints() {
-        use crate::trace::describe::short_duration;
+        use crate::sim::time_format::short_duration;
         for micros in [7, 2500, 4_100_000, 150_000_000, 5_400_000_000, 90_000_000_000] {
             let printed = short_duration(Duration::from_micros(micros));
             assert_eq!(spaced_duration(&printed), Ok(Duration::from_micros(micros)), "{printed}");

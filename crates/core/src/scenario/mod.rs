@@ -8,6 +8,7 @@ pub mod defaults;
 mod document;
 mod duration;
 pub(crate) mod error;
+mod expect;
 mod figure;
 mod format;
 #[doc(hidden)]
@@ -27,6 +28,10 @@ pub(crate) mod validate;
 
 pub use document::{Document, Variant};
 pub use error::{Error, ErrorKind, Errors};
+pub use expect::{
+    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
+    ExpectedRead, ExpectedWrite, Protection,
+};
 pub use format::{print, schema};
 pub use model::{
     Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FaultTime, FenceOn,

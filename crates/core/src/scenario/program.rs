@@ -9,9 +9,8 @@ use std::ops::ControlFlow;
 use crate::model::client::TimedRound;
 use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, PauseStart, Step};
-use crate::sim::id::StepId;
+use crate::sim::id::{Round, StepId};
 use crate::sim::protocol::RequestKind;
-use crate::trace::Round;
 
 /// One operation of an unrolled program.
 #[derive(Clone, Copy, Debug)]

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::scenario::format::File;
 use crate::scenario::{Errors, Scenario, Timestamp, parse_duration, print};
 use crate::sim::time::{Duration, HORIZON, Instant};
-use crate::trace::describe;
+use crate::sim::time_format;
 
 /// The keys whose values are instants.
 const INSTANT_KEYS: [&str; 6] = ["until", "at", "starts", "wait_until", "window", "playhead"];
@@ -131,7 +131,7 @@ pub(super) fn resolve_times_of_day(start: Option<Timestamp>, value: &Value) -> C
 pub(super) fn restore_times_of_day(start: Timestamp, value: &mut Value) {
     map_instants(value, &mut |_, text| {
         let elapsed = parse_duration(text).ok()?;
-        let time = describe::time_of_day(start.time_of_day() + elapsed);
+        let time = time_format::time_of_day(start.time_of_day() + elapsed);
         let parsed = Timestamp::parse(&time)?.instant(start)?;
         (parsed == Instant::ZERO + elapsed).then_some(time)
     });

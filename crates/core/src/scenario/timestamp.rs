@@ -5,7 +5,7 @@ use std::fmt;
 use time::{Date, Month};
 
 use crate::sim::time::{Duration, Instant, Offset};
-use crate::trace::describe;
+use crate::sim::time_format;
 
 // Units of time, in microseconds.
 const SECOND: i64 = 1_000_000;
@@ -100,7 +100,7 @@ impl fmt::Display for Timestamp {
         if let Some((year, month, day)) = self.date.map(Date::to_calendar_date) {
             write!(f, "{year:04}-{:02}-{day:02}T", u8::from(month))?;
         }
-        f.write_str(&describe::time_of_day(self.time_of_day()))?;
+        f.write_str(&time_format::time_of_day(self.time_of_day()))?;
         match self.zone_minutes {
             None => Ok(()),
             Some(0) => f.write_str("Z"),

@@ -35,6 +35,13 @@ pub struct IdentityId {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct StepId(pub u16);
 
+/// One round of a repeat, as a half-open range of indexes into the unrolled program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Round {
+    pub(crate) start: usize,
+    pub(crate) end: usize,
+}
+
 /// The number of a record in the trace, starting at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct RecordId(pub NonZeroU32);

@@ -7,3 +7,4 @@ pub mod protocol;
 pub mod setting;
 pub mod sort;
 pub mod time;
+pub(crate) mod time_format;

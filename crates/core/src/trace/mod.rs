@@ -12,7 +12,7 @@ pub use listing::listing;
 use std::collections::BTreeMap;
 
 use crate::model::resource::{Check, Numeric, ResourceKind};
-use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, StepId, ValueId};
+use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, Round, StepId, ValueId};
 use crate::sim::kernel::{self, Hop, MessageFault, Observer, Thread, ThrottleSlices};
 use crate::sim::protocol::{ErrorNames, MessageName, Note, Payload, ReadMode};
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -128,13 +128,6 @@ pub struct Job {
     pub client: ProcessId,
     /// The numbers of its writes, as in `A.write#2`, in ascending order.
     pub parts: Vec<u16>,
-}
-
-/// One round of a repeat, as a half-open range of indexes into the unrolled program.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Round {
-    pub(crate) start: usize,
-    pub(crate) end: usize,
 }
 
 /// A write in a client's program.

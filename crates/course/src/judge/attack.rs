@@ -8,11 +8,11 @@
 //! - Otherwise, the task is to expose a weakness, and harm solves it.
 
 use leaseline::analysis::explore::{Conclusion, Explorer, Options, TestedAssumption};
-use leaseline::check::{FindingId, Rating, Verdict};
 use leaseline::run::Run;
 use leaseline::scenario::{Errors, Scenario, Task};
 use leaseline::sim::protocol::Outcome;
 use leaseline::trace::describe::quoted;
+use leaseline::verdict::{FindingId, Rating, Verdict};
 
 use crate::judge::WorkBudget;
 

@@ -31,9 +31,9 @@ pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
 pub use volley::{Trial, Volley, describe_schedule};
 
-use leaseline::check::FindingId;
 use leaseline::scenario::{Errors, Goal, Scenario, Task};
 use leaseline::sim::time::Instant;
+use leaseline::verdict::FindingId;
 
 /// The number of records that can be scanned in the time that one takes to simulate, roughly.
 const SCAN_SPEEDUP: usize = 256;

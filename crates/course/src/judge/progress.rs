@@ -1,11 +1,11 @@
 //! Rejects attempts that avoid harm by doing no work.
 
 use leaseline::analysis::explore::without_faults;
-use leaseline::check::FindingId;
 use leaseline::run::Run;
 use leaseline::scenario::{Scenario, Task};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{ExitCause, Note, Outcome};
+use leaseline::verdict::FindingId;
 
 use crate::judge::{UnmetGoal, WorkBudget};
 

@@ -11,17 +11,15 @@ use std::fmt::Display;
 
 use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
 use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::check::Rating;
-use leaseline::check::Verdict;
 use leaseline::run::Run;
-use leaseline::scenario::quoted;
 use leaseline::scenario::{
     Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap, Scenario,
-    Span, Task, TaskAnswer, print,
+    Span, Task, TaskAnswer, print, quoted,
 };
 use leaseline::sim::time::Instant;
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::plain;
+use leaseline::verdict::{Rating, Verdict};
 
 use crate::gallery::course_lesson;
 use crate::judge::attack::{SearchCache, attack_with_budget};

@@ -9,7 +9,6 @@
 //! sized to fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
 
 use leaseline::analysis::explore::without_faults;
-use leaseline::check::Verdict;
 use leaseline::run::Run;
 use leaseline::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Scenario, Task};
 use leaseline::sim::id::ProcessId;
@@ -19,6 +18,7 @@ use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe;
 use leaseline::trace::history::Message;
+use leaseline::verdict::Verdict;
 
 use crate::judge::WorkBudget;
 

@@ -14,11 +14,10 @@ use leaseline::analysis::explore::{
     covers_each_resource, design_of, finished_work, without_faults,
 };
 use leaseline::analysis::guarantee::Breach;
-use leaseline::check::{FindingId, Rating, Verdict};
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{Fault, Preset, ProcessName, Scenario};
+use leaseline::scenario::{AvailabilityLimits, Fault, Preset, ProcessName, Scenario};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::short_duration;
+use leaseline::verdict::{FindingId, Rating, Verdict};
 
 use crate::assessment::code::change_code;
 use crate::assessment::fix::{Limit, MAX_OFFERED, PROTECTS, new_risk, sentences};

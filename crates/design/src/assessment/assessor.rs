@@ -7,11 +7,10 @@ use leaseline::FindingId;
 use leaseline::analysis::explore::{
     Explorer, ImpatientWaiter, Options, Phase, SearchTask, without_faults,
 };
-use leaseline::check::Verdict;
-use leaseline::report::AvailabilityLimits;
 use leaseline::run::compile;
-use leaseline::scenario::{Errors, Scenario};
+use leaseline::scenario::{AvailabilityLimits, Errors, Scenario};
 use leaseline::sim::time::Duration;
+use leaseline::verdict::Verdict;
 
 use crate::assessment::advice::Adviser;
 use crate::assessment::code::{change_code, design_code};

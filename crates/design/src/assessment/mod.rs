@@ -17,8 +17,7 @@ mod summary;
 mod text;
 
 use leaseline::Conclusion;
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{CodeBlock, Scenario};
+use leaseline::scenario::{AvailabilityLimits, CodeBlock, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::availability::{AvailabilityMetric, Figure, Proposal, Tuning, with_omissions};

@@ -1,7 +1,6 @@
 //! The results of measuring a design, and their wording.
 
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::Scenario;
+use leaseline::scenario::{AvailabilityLimits, Scenario};
 use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe;

@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use std::iter;
 
 use leaseline::analysis::guarantee::Breach;
-use leaseline::check::FindingId;
 use leaseline::model::client::{Else, TokenChoice};
 use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::model::service::Vocabulary;
@@ -19,6 +18,7 @@ use leaseline::scenario::{
     Action, Client, FenceOn, Resource, Scenario, ServedBy, Step, Write, WriteElse,
 };
 use leaseline::trace::describe::leading_name;
+use leaseline::verdict::FindingId;
 
 use crate::remedy::editor::{
     Editor, Target, all_steps, any_step, as_write, checks, holders, is_acquire, is_blind,

@@ -10,8 +10,9 @@ use std::rc::Rc;
 
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
-use leaseline::report::{Expectation, ReportHeader, compare};
-use leaseline::scenario::{ViewMode, link, print};
+use leaseline::report::ReportHeader;
+use leaseline::run::compare;
+use leaseline::scenario::{Expectation, ViewMode, link, print};
 use leaseline::trace::listing;
 use leaseline::{Document, Run, Scenario};
 use leaseline_course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};

@@ -14,7 +14,7 @@ use std::mem;
 use fastrand::Rng;
 use leaseline::Scenario;
 use leaseline::analysis::guarantee::Breach;
-use leaseline::check::{FindingId, Monitors};
+use leaseline::check::Monitors;
 use leaseline::model::service::FaultEffect;
 use leaseline::run::{Plan, Simulator, compile};
 use leaseline::scenario::{
@@ -25,6 +25,7 @@ use leaseline::sim::kernel::{Observer, Thread};
 use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
 use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::{Record, RecordKind};
+use leaseline::verdict::FindingId;
 
 use crate::guarantees::design::SCALES_PER_RUN;
 use crate::guarantees::oracle::{Damage, Oracle};

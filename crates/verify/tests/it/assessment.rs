@@ -6,16 +6,14 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use leaseline::Rating;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{Fault, Library, Preset, Scenario, parse_duration};
+use leaseline::scenario::{AvailabilityLimits, Fault, Library, Preset, Scenario, parse_duration};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
-use leaseline::{Document, Report, Verdict};
+use leaseline::{Document, Rating, Report, Verdict};
 use leaseline_design::assessment::{self, DesignReport, Detail, Fix, Question, Stage};
 use leaseline_design::availability::{self, AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};

@@ -1,8 +1,8 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::check::FindingId;
 use leaseline::report::CauseKind;
 use leaseline::trace::describe::plain;
+use leaseline::verdict::FindingId;
 use leaseline::{Document, Run, Verdict};
 use leaseline_course::gallery::gallery;
 use leaseline_design::questionnaire::most_instructive;

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::check::FindingId;
 use leaseline::model::resource::Numeric;
 use leaseline::sim::protocol::{ExitCause, Note, Outcome};
+use leaseline::verdict::FindingId;
 use leaseline::{Document, Options, Rating, Run, Verdict};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};

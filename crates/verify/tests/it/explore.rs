@@ -4,11 +4,11 @@
 
 use leaseline::Rating;
 use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
-use leaseline::check::{FindingId, Verdict};
 use leaseline::run::compile;
 use leaseline::scenario::{Fault, Pause, PauseStart, Scenario};
 use leaseline::sim::kernel::MessageFault;
 use leaseline::sim::time::Duration;
+use leaseline::verdict::{FindingId, Verdict};
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };

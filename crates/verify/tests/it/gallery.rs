@@ -2,13 +2,12 @@
 
 use leaseline::Run;
 use leaseline::analysis::explore::without_faults;
-use leaseline::check::Severity;
 use leaseline::model::resource::Check;
-use leaseline::report::{Expectation, compare};
-use leaseline::run::{compile, unmatched_faults, write_outcome};
-use leaseline::scenario::{Document, PauseStart, Scenario};
+use leaseline::run::{compare, compile, unmatched_faults, write_outcome};
+use leaseline::scenario::{Document, Expectation, PauseStart, Scenario};
 use leaseline::sim::protocol::Outcome::Accepted;
 use leaseline::sim::time::{Duration, Instant};
+use leaseline::verdict::Severity;
 use leaseline_course::gallery::gallery;
 use leaseline_verify::fixtures::{
     NamedDocument, Version, documents_in, gallery_document, gallery_documents, gallery_variant,

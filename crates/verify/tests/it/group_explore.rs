@@ -2,10 +2,10 @@
 
 use leaseline::Rating;
 use leaseline::analysis::explore::{Budget, Clocks, Conclusion, Options};
-use leaseline::check::{FindingId, Verdict};
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::protocol::ReadMode;
+use leaseline::verdict::{FindingId, Verdict};
 use leaseline_course::gallery::gallery_entry;
 use leaseline_verify::advice::changes;
 use leaseline_verify::fixtures::{gallery_document, has_finding, load, parse, replay};

@@ -1,9 +1,9 @@
 //! Raft edge cases that the gallery does not cover.
 
-use leaseline::check::FindingId;
 use leaseline::report::Report;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::GroupHistory;
+use leaseline::verdict::FindingId;
 use leaseline_verify::fixtures::{has_finding, run};
 use serde_json::{Value, json};
 

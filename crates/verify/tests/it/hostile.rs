@@ -1,10 +1,10 @@
 //! Checks that valid links cannot ask for unlimited drawing or judging.
 
 use leaseline::Document;
-use leaseline::check::FindingId;
 use leaseline::scenario::ViewMode;
 use leaseline::scenario::link::decode;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::verdict::FindingId;
 use leaseline_course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline_draw::view::{Folding, Layout, Scene};
 use leaseline_verify::fixtures::run;

@@ -7,8 +7,22 @@ use leaseline_verify::files;
 use regex::Regex;
 
 /// The modules that every layer above them may use, lowest first.
-const BASE: [&str; 9] =
-    ["sort", "codec", "time", "id", "textbook", "copy", "setting", "kernel", "protocol"];
+const BASE: [&str; 11] = [
+    "sort",
+    "codec",
+    "time",
+    "time_format",
+    "id",
+    "textbook",
+    "copy",
+    "setting",
+    "kernel",
+    "protocol",
+    "verdict",
+];
+
+/// The models of the simulated processes.
+const MODELS: [&str; 4] = ["client", "service", "raft", "resource"];
 
 /// Matches the folders of the core crate whose children are layers of their own.
 const GROUPS: &str = "sim|model|analysis";
@@ -20,14 +34,15 @@ fn may_use(module: &str, dependency: &str) -> bool {
     }
     match module {
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.
-        "client" | "service" | "raft" | "resource" => BASE.contains(&dependency),
+        _ if MODELS.contains(&module) => BASE.contains(&dependency),
         // A trace describes each resource's checks.
         "trace" => BASE.contains(&dependency) || dependency == "resource",
         // Findings come from the trace, never from the state of a process.
         "check" => may_use("trace", dependency) || dependency == "trace",
         "report" => may_use("check", dependency) || dependency == "check",
-        // The rest are ordered: `scenario`, `run`, the three analyses, and `explore`.
-        "scenario" => may_use("run", dependency) && dependency != "run",
+        // A scenario knows nothing of traces and reports, and they know nothing of it.
+        "scenario" => BASE.contains(&dependency) || MODELS.contains(&dependency),
+        // The rest are ordered: `run`, the three analyses, and `explore`.
         "run" => !["cause", "guarantee", "sweep", "explore"].contains(&dependency),
         "cause" | "guarantee" | "sweep" => dependency != "explore",
         "explore" => true,
@@ -189,7 +204,7 @@ fn the_facts_of_a_report_come_before_their_wording() {
         "circumstance",
         "summary",
     ];
-    let words = ["wording", "story", "run", "json", "expectation"];
+    let words = ["wording", "story", "run", "json"];
     assert_order(REPORT, "report", &[&facts[..], &words].concat());
     let table = ["row", "fold", "ledger", "resource", "group"];
     assert_order(&format!("{REPORT}table/"), "report::table", &table);

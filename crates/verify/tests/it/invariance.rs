@@ -2,9 +2,7 @@
 //! lock service and preset.
 
 use fastrand::Rng;
-use leaseline::Rating;
 use leaseline::analysis::explore::{Budget, is_covered, without_faults};
-use leaseline::check::FindingId;
 use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
 use leaseline::sim::id::{FencingToken, ProcessId};
@@ -12,7 +10,8 @@ use leaseline::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUnti
 use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::RecordKind;
 use leaseline::trace::history::Message;
-use leaseline::{Document, Options, Run, Scenario};
+use leaseline::verdict::FindingId;
+use leaseline::{Document, Options, Rating, Run, Scenario};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::explore_until_known;
 use leaseline_verify::fixtures::parse;

@@ -3,8 +3,7 @@
 //! A *need* is such a limit, as in "fail over within 22 s". A *figure* is the design's actual worst
 //! case. Tuning finds settings whose figures meet all needs, or else reports a conflict.
 
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{Preset, print};
+use leaseline::scenario::{AvailabilityLimits, Preset, print};
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Scenario};
 use leaseline_design::availability;

@@ -4,9 +4,9 @@
 //! proposes.
 
 use leaseline::Rating;
-use leaseline::check::FindingId;
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
+use leaseline::verdict::FindingId;
 use leaseline_design::assessment::Fix;
 use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_verify::advice::{NO_SEARCH, changes};

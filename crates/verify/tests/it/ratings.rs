@@ -3,11 +3,11 @@
 
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Conclusion, Options, without_faults};
-use leaseline::check::{FindingId, Rating, Verdict};
 use leaseline::scenario::{Fault, Scenario, print};
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
+use leaseline::verdict::{FindingId, Rating, Verdict};
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_verify::fixtures::{
     NamedDocument, Version, explore_until_known, gallery_document, gallery_documents,

@@ -17,7 +17,7 @@ pub(crate) mod waits;
 
 use std::collections::BTreeSet;
 
-use leaseline::check::{IdleHolder, Metrics, Verdict};
+use leaseline::check::IdleHolder;
 use leaseline::model::client::{OpKind, reachable};
 use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::report::{Overlap, Wait, WaitPart, WaitState};
@@ -26,6 +26,7 @@ use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
+use leaseline::verdict::{Metrics, Verdict};
 
 /// The expected results for a run.
 #[derive(Debug, PartialEq, Eq)]

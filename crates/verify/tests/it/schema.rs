@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use jsonschema::Validator;
-use leaseline::check::FindingId;
 use leaseline::scenario::{Document, print, schema};
+use leaseline::verdict::FindingId;
 use leaseline_course::gallery::gallery;
 use leaseline_course::judge::verify_lesson;
 use leaseline_verify::strategy::scenarios;

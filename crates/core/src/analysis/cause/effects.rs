@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use crate::analysis::cause::faults;
 use crate::analysis::cause::rerun::Reruns;
-use crate::check::{FindingId, Severity, Verdict};
 use crate::report::Report;
 use crate::report::evidence::{Consequence, FaultImpact, WriteStatus};
 use crate::report::table::Status;
@@ -14,6 +13,7 @@ use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{WriteStep, describe};
+use crate::verdict::{FindingId, Severity, Verdict};
 
 impl Run {
     /// Returns what the pause or fault at `path` did, or `None` if there is none at that path.

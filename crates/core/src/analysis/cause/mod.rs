@@ -14,7 +14,7 @@ mod wording;
 
 use crate::analysis::cause::faults::{Incident, IncidentKind};
 use crate::analysis::cause::rerun::Reruns;
-use crate::check::{FindingId, RawFinding, Severity, Verdict};
+use crate::check::RawFinding;
 use crate::report::evidence::Proof;
 use crate::report::{Cause, CauseKind, Headline, MissingWrites, Problem, Warning, main_causes};
 use crate::run::Run;
@@ -23,6 +23,7 @@ use crate::sim::id::RecordId;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Role, RunInfo};
+use crate::verdict::{FindingId, Severity, Verdict};
 
 impl Scenario {
     /// Like [`Scenario::run`], but also finds the causes of any harm or long wait.

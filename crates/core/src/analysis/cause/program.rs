@@ -2,7 +2,6 @@
 //! confirms them.
 
 use crate::analysis::cause::Search;
-use crate::check::FindingId;
 use crate::report::evidence::{Flaw, Proof};
 use crate::report::{Cause, CauseKind, Topic};
 use crate::run::Run;
@@ -11,6 +10,7 @@ use crate::sim::protocol::{BeliefEnd, Note, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{HORIZON, Instant};
 use crate::trace::history::{History, Operation};
+use crate::verdict::FindingId;
 
 /// A write that shows a flaw in its client's program.
 #[derive(Clone, Copy)]

@@ -1,8 +1,9 @@
 //! Reruns variations of a scenario within a budget.
 
-use crate::check::{FindingId, Monitors, RawFinding};
+use crate::check::{Monitors, RawFinding};
 use crate::run::{Plan, Run, Simulator, compile};
 use crate::scenario::Scenario;
+use crate::verdict::FindingId;
 
 /// The maximum number of reruns in one budget.
 const MAX_RERUNS: usize = 48;

@@ -9,7 +9,7 @@
 
 use crate::analysis::cause::faults::process_name;
 use crate::analysis::cause::{Suspect, is_wait};
-use crate::check::{FindingId, RawFinding};
+use crate::check::RawFinding;
 use crate::model::service::Tokens;
 use crate::report::{Cause, CauseKind, Topic};
 use crate::run::{Plan, Run, compile};
@@ -24,6 +24,7 @@ use crate::sim::setting::SettingType;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe::{self, short_duration};
 use crate::trace::history::{ClientStatus, GrantEnding};
+use crate::verdict::FindingId;
 
 /// Returns the settings that may have caused `finding`. If it happens without any fault, then
 /// ordinary choices, such as not renewing the lease, are suspects too.

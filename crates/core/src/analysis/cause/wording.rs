@@ -1,10 +1,10 @@
 //! Puts reasons into words. It sees only their values and the names in the run.
 
-use crate::check::FindingId;
 use crate::report::evidence::{Consequence, Flaw, WriteStatus};
 use crate::sim::protocol::MessageName;
 use crate::trace::describe::{self, short_duration};
 use crate::trace::{RunInfo, WriteStep};
+use crate::verdict::FindingId;
 
 impl Consequence {
     /// Describes the consequence, given the words for its fault: "the pause".

@@ -13,10 +13,10 @@ use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Coverage, TestedAssumption};
 use crate::analysis::guarantee::{Assumption, Breach, Gap};
-use crate::check::{FindingId, Rating};
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
 use crate::trace::describe;
+use crate::verdict::{FindingId, Rating};
 
 /// The weakness of a design that only the scenario's own run has harmed.
 const INCIDENT: &str = "The faults in this scenario lead to harm.";

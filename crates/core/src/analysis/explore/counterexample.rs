@@ -7,10 +7,11 @@ use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::runner::{RunSummary, Runner};
 use crate::analysis::explore::search::Baseline;
-use crate::check::{RawFinding, Verdict};
+use crate::check::RawFinding;
 use crate::scenario::Scenario;
 use crate::sim::protocol::RequestKind;
 use crate::sim::time::{Duration, Instant};
+use crate::verdict::Verdict;
 
 const MILLISECOND_MICROS: u64 = 1000;
 const SECOND_MICROS: u64 = 1_000_000;

@@ -10,7 +10,7 @@ use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::staging::{has_change, without_faults};
-use crate::check::{FindingId, RawFinding};
+use crate::check::RawFinding;
 use crate::model::service::Precondition;
 use crate::run::Plan;
 use crate::scenario::{Action, Scenario};
@@ -18,6 +18,7 @@ use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe;
+use crate::verdict::FindingId;
 
 /// The context needed to explain an answer.
 pub(super) struct Describer<'a> {

@@ -9,8 +9,8 @@ use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::search::Search;
 use crate::analysis::explore::trial::design_of;
 use crate::analysis::explore::{Conclusion, Options, TestedAssumption};
-use crate::check::Rating;
 use crate::scenario::{Errors, Scenario};
+use crate::verdict::Rating;
 
 /// The number of records per step when nothing needs to happen between steps.
 const STEP_RECORDS: u64 = 1_000_000;

@@ -8,7 +8,7 @@ use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::order::EventOrder;
 use crate::analysis::guarantee::{Breach, Guarantee, duplicates_request};
-use crate::check::{ClientSet, FindingId, Monitors, RawFinding};
+use crate::check::{ClientSet, Monitors, RawFinding};
 use crate::run::Simulator;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::ProcessId;
@@ -16,6 +16,7 @@ use crate::sim::kernel::Observer;
 use crate::sim::protocol::{ExitCause, GrantEnd, Note, Outcome, Payload, RequestKind, RoundSkip};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, Trace};
+use crate::verdict::FindingId;
 
 /// The result of running one schedule.
 #[derive(Clone, Copy, Debug)]

@@ -24,12 +24,12 @@ use crate::analysis::explore::staging::without_faults;
 use crate::analysis::explore::sweep::{Sweep, SweepPoint};
 use crate::analysis::explore::{Budget, FaultBounds, SearchTask};
 use crate::analysis::guarantee::Guarantee;
-use crate::check::Rating;
 use crate::model::client::OpKind;
 use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::splitmix64;
 use crate::sim::time::Instant;
+use crate::verdict::Rating;
 
 /// A fixed seed keeps the order of the search, and so its result, deterministic.
 const SHUFFLE_SEED: u64 = 0;

@@ -7,11 +7,11 @@ use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Conclusion, Explorer, Options, SearchTask, without_faults};
 use crate::analysis::guarantee::{Gap, Guarantee, store_caveat};
-use crate::check::Verdict;
 use crate::scenario::{Fault, Scenario};
 use crate::sim::protocol::{Note, Outcome};
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
+use crate::verdict::Verdict;
 
 /// Returns the scenario to search in order to rate its design.
 ///

@@ -5,7 +5,7 @@
 //! would make it false, which the search can inject to show the consequence.
 
 use crate::analysis::guarantee::{Gap, add_distinct};
-use crate::check::{FindingId, Monitors, Verdict};
+use crate::check::Monitors;
 use crate::model::service::{Precondition, System, TokenReset};
 use crate::run::{Plan, Simulator};
 use crate::scenario::{Fault, Scenario};
@@ -13,6 +13,7 @@ use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::MessageFault;
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::trace::describe::percent;
+use crate::verdict::{FindingId, Verdict};
 
 /// The speed of a correct clock, in parts per million.
 pub(crate) const MILLION: i64 = 1_000_000;

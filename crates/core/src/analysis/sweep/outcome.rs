@@ -2,12 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::{ClientSet, FindingId, Verdict};
+use crate::check::ClientSet;
 use crate::report::Fate;
 use crate::run::Run;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::trace::{Role, describe};
+use crate::verdict::{FindingId, Verdict};
 
 /// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

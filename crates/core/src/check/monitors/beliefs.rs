@@ -5,11 +5,12 @@
 
 use crate::check::monitors::grants::GrantTable;
 use crate::check::monitors::interval::{Cursor, Intervals};
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::Record;
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(crate) struct Beliefs {

@@ -5,12 +5,13 @@
 //!
 //! The tables have two dimensions but are stored flat, so that a reset does not allocate.
 
-use crate::check::{ClientSet, FindingId};
+use crate::check::ClientSet;
 use crate::model::resource::{Check, ResourceKind};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{KeyId, RecordId, ResourceId, ValueId};
 use crate::sim::protocol::{Decision, Outcome};
 use crate::trace::{Aliases, RunInfo};
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(crate) struct Effects {

@@ -3,10 +3,11 @@
 //! A *lock-delay* is a period after a grant ends in which the lock service grants the lock to
 //! nobody. A *thundering herd* is a group of clients that are all woken for one free lock.
 
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::Record;
+use crate::verdict::FindingId;
 
 /// The number of simultaneously notified clients that counts as a thundering herd.
 const MIN_HERD_SIZE: u32 = 3;

@@ -1,9 +1,10 @@
 //! Accumulates the intervals in which a condition holds.
 
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::RecordId;
 use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::verdict::FindingId;
 
 /// A maximal interval in which a condition held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,7 +4,6 @@
 //! together. A job is half done if one part was applied, and nothing can still apply another: neither
 //! its own client, nor another one that does the same work.
 
-use crate::check::FindingId;
 use crate::check::monitors::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, StepId, ValueId};
@@ -13,6 +12,7 @@ use crate::sim::protocol::{
 };
 use crate::sim::time::Instant;
 use crate::trace::{DepositId, Job, Record, RecordKind, RunInfo, WriteInfo, WriteStep};
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(super) struct Jobs {

@@ -5,12 +5,13 @@
 //! a *read lease* serves reads on its own until the lease expires, so two leaders are dangerous if
 //! their leases overlap.
 
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{GroupInfo, Record, RecordKind};
+use crate::verdict::FindingId;
 
 /// The number of heartbeats without a quorum that is still normal.
 const TOLERATED_HEARTBEATS: u64 = 3;

@@ -9,12 +9,13 @@ use crate::check::monitors::handover::Handover;
 use crate::check::monitors::step_downs::StepDowns;
 use crate::check::monitors::succession::Succession;
 use crate::check::monitors::waits::{MAX_WAIT_WITHOUT_TTL, Waits};
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::GrantId;
 use crate::sim::protocol::{MessageName, Note, Payload};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, RunInfo};
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(super) struct LockMonitor {

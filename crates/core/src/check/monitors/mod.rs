@@ -24,7 +24,6 @@ mod tests;
 mod updates;
 mod waits;
 
-use crate::check::{FindingId, Metrics, Severity, Verdict};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, RecordId};
 use crate::sim::kernel::{Label, Observer};
@@ -32,6 +31,7 @@ use crate::sim::protocol::{Decision, MessageName, Note, Payload, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
+use crate::verdict::{FindingId, Metrics, Severity, Verdict};
 
 use coordinator::CoordinatorMonitor;
 use disturbance::Disturbance;

@@ -4,11 +4,12 @@
 //! A *version* of the register is the log index of the write that produced it.
 
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Command, MessageName, Note, Payload, RaftNote, RequestKind};
 use crate::trace::{Record, RecordKind, RunInfo};
+use crate::verdict::FindingId;
 
 /// A version of the register that some client has seen.
 #[derive(Clone, Copy, Debug, Default)]

@@ -12,13 +12,14 @@ use crate::check::monitors::confirmed::ConfirmedWrites;
 use crate::check::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::check::monitors::effects::Effects;
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::model::resource::ResourceKind;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
 use crate::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
 use crate::sim::time::Instant;
 use crate::trace::{Record, RecordKind, RunInfo};
+use crate::verdict::FindingId;
 
 /// What the monitor found out about one read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,12 +6,13 @@
 //! [`State`] keeps their findings until then.
 
 use crate::check::monitors::grants::GrantTable;
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, Note};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{LeaseInfo, Record, RunInfo, ServiceOutage};
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(super) struct StepDowns {

@@ -4,12 +4,13 @@
 //! outage that interrupts the work for less than a TTL.
 
 use crate::check::monitors::step_downs::StepDowns;
-use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, MessageName, Note};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RunInfo};
+use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
 pub(super) struct Succession {

@@ -9,7 +9,6 @@ use crate::check::trace_builder::{
     A, B, C, FIRST_KEY, PROCESS_PAUSE, RENEWER_PAUSE, SECOND_KEY, SERVICE, THROTTLE, TraceBuilder,
     WORKER_PAUSE, grant, read, rejected, write,
 };
-use crate::check::{FindingId, Metrics, Verdict};
 use crate::model::resource::{Check, ResourceKind};
 use crate::sim::id::{FencingToken, ProcessId, RecordId, ValueId};
 use crate::sim::kernel::Observer as _;
@@ -18,6 +17,7 @@ use crate::sim::protocol::{
 };
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::RecordKind;
+use crate::verdict::{FindingId, Metrics, Verdict};
 
 fn tenths(tenths: u64) -> Duration {
     Duration::from_millis(tenths * 100)

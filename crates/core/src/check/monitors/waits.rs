@@ -4,13 +4,14 @@
 //! aware that it holds it. The metric, the findings, the drawing and the headline all use it.
 
 use crate::check::monitors::interval::{Cursor, Interval};
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{BeliefEnd, ExitCause, MessageName, Note, Payload, RequestKind};
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{PauseInfo, Record, RecordKind, RunInfo};
+use crate::verdict::FindingId;
 
 /// The longest acceptable wait for a lock that has no TTL.
 pub(super) const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);

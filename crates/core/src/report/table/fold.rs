@@ -3,10 +3,10 @@
 //! A *stretch* is a series of rows with the same kind of answer. A fold hides the middle of a
 //! stretch, so the reader still sees where each one starts and ends.
 
-use crate::check::FindingId;
 use crate::report::table::row::{Row, Status};
 use crate::sim::protocol::Outcome;
 use crate::sim::sort::SortCompact as _;
+use crate::verdict::FindingId;
 
 /// The number of rows up to which nothing is folded.
 const MAX_UNFOLDED: usize = 12;

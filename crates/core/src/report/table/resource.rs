@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{FindingId, Severity};
 use crate::model::resource::{Check, ResourceKind};
 use crate::report::facts::Facts;
 use crate::report::missing::{Fate, Loss};
@@ -15,6 +14,7 @@ use crate::sim::protocol::{Note, Outcome, Payload, Reason, WriteRequest};
 use crate::sim::time::Instant;
 use crate::trace::history::{Balance, Operation};
 use crate::trace::{RecordKind, Role, WriteStep};
+use crate::verdict::{FindingId, Severity};
 
 /// One resource, as far as the trace has been read.
 #[derive(Default)]

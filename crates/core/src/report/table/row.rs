@@ -1,11 +1,11 @@
 //! The types of the table.
 
-use crate::check::{FindingId, Severity};
 use crate::report::missing::{Fate, Loss, Stop};
 use crate::sim::id::{FencingToken, KeyId, ProcessId, RecordId};
 use crate::sim::protocol::{MessageName, Outcome, SkipCause};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::WriteStep;
+use crate::verdict::{FindingId, Severity};
 
 /// The writes of one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! One template for the findings that have no row in the table.
 
-use crate::check::FindingId;
 use crate::report::finding::Finding;
 use crate::trace::{RunInfo, describe};
+use crate::verdict::FindingId;
 
 impl Finding {
     /// Returns what was found and when, as a sentence. Returns `None` for a finding about a read or

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::{FindingId, Monitors};
+use crate::check::Monitors;
 use crate::report::subject::drawn_record;
 use crate::report::table::Table;
 use crate::sim::id::RecordId;
 use crate::trace::RunInfo;
 use crate::trace::history::{Balance, History};
+use crate::verdict::FindingId;
 
 /// The harm that one read or write did.
 #[derive(Clone, Debug, PartialEq, Eq)]

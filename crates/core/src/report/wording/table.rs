@@ -1,6 +1,5 @@
 //! Puts the table into words.
 
-use crate::check::FindingId;
 use crate::model::resource::Numeric;
 use crate::report::missing::{Fate, Stop};
 use crate::report::table::{
@@ -10,6 +9,7 @@ use crate::sim::protocol::Outcome;
 use crate::sim::time::Duration;
 use crate::trace::describe::{self, duration};
 use crate::trace::{Role, RunInfo};
+use crate::verdict::FindingId;
 
 /// The text of one row. A cell with nothing to say is empty.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::sim::id::ProcessId;
-use crate::trace::{Job, Round, RunInfo, WriteInfo};
+use crate::sim::id::{ProcessId, Round};
+use crate::trace::{Job, RunInfo, WriteInfo};
 
 /// Returns the jobs that change more than one resource.
 pub(super) fn find(run_info: &RunInfo) -> Vec<Job> {

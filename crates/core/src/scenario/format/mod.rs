@@ -37,13 +37,12 @@ pub use schema::schema;
 pub(super) use settings::SystemSettings;
 
 use crate::codec::{self, Segment, describe_value, pairs};
-use crate::report::Expectation;
 use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
 use crate::scenario::start_time::{infer_start, resolve_times_of_day, restore_times_of_day};
 use crate::scenario::{
-    Error, ErrorKind, Errors, FigureOptions, Lesson, PatchStep, Scenario, Timestamp,
+    Error, ErrorKind, Errors, Expectation, FigureOptions, Lesson, PatchStep, Scenario, Timestamp,
 };
 
 /// The version of the file format.

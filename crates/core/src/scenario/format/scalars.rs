@@ -5,7 +5,6 @@ use serde::de::DeserializeSeed as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::check::{FindingId, Rating, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
 use crate::model::client::{Condition, Else, TokenChoice, WriteElse};
 use crate::model::resource::{Check, ResourceKind};
@@ -20,6 +19,7 @@ use crate::sim::protocol::{
 };
 use crate::sim::setting::{Keyword, SettingType as _};
 use crate::sim::time::{Duration, Instant, Offset};
+use crate::verdict::{FindingId, Rating, Verdict};
 
 /// Implements `Deserialize` with a parser, and `Serialize` with an expression that is `Display`.
 macro_rules! impl_string {

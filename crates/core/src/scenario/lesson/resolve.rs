@@ -7,7 +7,6 @@
 use std::sync::Arc;
 
 use crate::codec::{quoted, unknown};
-use crate::report::Expectation;
 use crate::scenario::document::MAX_COPIED_BYTES;
 use crate::scenario::error::Path;
 use crate::scenario::lesson::changes::validate_pointer;
@@ -16,7 +15,7 @@ use crate::scenario::lesson::{
     Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Span, Task, TaskAnswer,
 };
 use crate::scenario::names::Names;
-use crate::scenario::{Errors, Scenario, Variant, validate};
+use crate::scenario::{Errors, Expectation, Scenario, Variant, validate};
 use crate::sim::protocol::RequestKind;
 use crate::sim::time::Instant;
 

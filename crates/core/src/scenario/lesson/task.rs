@@ -5,8 +5,9 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::report::{Bounds, Expectation};
-use crate::scenario::{Changes, Control, Document, Errors, Paragraph, Scenario, ValueRange};
+use crate::scenario::{
+    Bounds, Changes, Control, Document, Errors, Expectation, Paragraph, Scenario, ValueRange,
+};
 use crate::sim::time::Instant;
 
 /// Something for the student to do: meet goals, attack the design, or answer a question.
@@ -81,7 +82,7 @@ pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
     /// The rating of the design.
-    pub design: Option<crate::check::Rating>,
+    pub design: Option<crate::verdict::Rating>,
 }
 
 /// A possible answer to a question.

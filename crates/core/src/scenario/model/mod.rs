@@ -20,12 +20,11 @@ pub use group::{FollowerStart, Group, GroupStart, Transfer};
 use crate::codec::is_default;
 use crate::model::resource::{Checks, ResourceKind};
 use crate::model::service::{AUTOCOMMIT, IDLE_TIMEOUT, KeywordSetting, System};
-use crate::report::AvailabilityLimits;
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
     MAX_AMOUNT, MAX_CLIENTS, MAX_FAULTS, MAX_RATE_PPM, MAX_RESOURCES, MAX_TOKEN,
 };
-use crate::scenario::{Library, ProcessName, Timestamp};
+use crate::scenario::{AvailabilityLimits, Library, ProcessName, Timestamp};
 use crate::sim::protocol::{ReadMode, Ttl};
 use crate::sim::setting::{SettingType as _, SettingValue, keyword_enums};
 use crate::sim::time::{Duration, Instant, Offset};

@@ -1,9 +1,8 @@
 //! Rules for expectations.
 
 use crate::codec::{quoted, unknown};
-use crate::report::Expectation;
 use crate::scenario::error::Path;
-use crate::scenario::{Errors, Scenario};
+use crate::scenario::{Errors, Expectation, Scenario};
 
 /// Reports the names in an expectation that the scenario does not define.
 pub(in crate::scenario) fn expectation(

@@ -5,10 +5,9 @@
 
 mod event;
 mod group;
-mod time;
 
+pub use crate::sim::time_format::{TimeFormat, duration, percent, short_duration, time_of_day};
 pub use event::{EventFormatter, request, token_of};
-pub use time::{TimeFormat, duration, percent, short_duration, time_of_day};
 
 use crate::model::resource::Check;
 use crate::sim::id::{ProcessId, StepId};

@@ -9,8 +9,7 @@ mod settings;
 mod solver;
 mod wording;
 
-use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{CodeBlock, Errors, Scenario};
+use leaseline::scenario::{AvailabilityLimits, CodeBlock, Errors, Scenario};
 use leaseline::sim::time::Duration;
 use serde::{Deserialize, Serialize};
 

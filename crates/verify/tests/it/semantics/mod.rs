@@ -18,7 +18,8 @@ mod shutdowns;
 mod transactions;
 
 use leaseline::Run;
-use leaseline::report::{Report, compare};
+use leaseline::report::Report;
+use leaseline::run::compare;
 use leaseline::scenario::Document;
 use serde_json::{Value, json};
 

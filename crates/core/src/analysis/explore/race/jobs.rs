@@ -7,9 +7,9 @@ use crate::analysis::explore::race::Races;
 use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::search::Baseline;
 use crate::analysis::explore::staging::{Instance, with_lineup, without_faults};
-use crate::check::FindingId;
 use crate::sim::time::Instant;
 use crate::trace::history::Operation;
+use crate::verdict::FindingId;
 
 /// The maximum number of crashes to try with one lineup.
 const MAX_CRASHES: usize = 8;

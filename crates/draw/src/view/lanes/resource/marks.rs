@@ -3,11 +3,11 @@
 //! A sign stands where its arrow meets the resource's lane, and has a short label beside it.
 //! [`Signs`] keeps signs from covering each other.
 
-use leaseline::check::FindingId;
 use leaseline::report::Harm;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
+use leaseline::verdict::FindingId;
 
 use super::fence::LOWER_SIDE;
 use super::{DataDisplay, ResourceTrack};

@@ -14,12 +14,12 @@ pub(crate) mod omissions;
 mod tests;
 
 use leaseline::Run;
-use leaseline::check::FindingId;
 use leaseline::model::resource::Check;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
+use leaseline::verdict::FindingId;
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::frame::NARROW_WIDTH;

@@ -1,8 +1,8 @@
 //! The counts and durations that summarize a run.
 
-use crate::check::{FindingId, Severity};
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::Duration;
+use crate::verdict::{FindingId, Severity};
 
 /// The counts and durations that an `expect` block can check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

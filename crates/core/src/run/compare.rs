@@ -1,23 +1,19 @@
 //! Compares a run with its scenario's `expect` block.
 
-mod model;
-
 use std::fmt;
 
-pub use model::{
-    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
-    ExpectedRead, ExpectedWrite, Protection,
-};
-
-use crate::check::FindingId;
 use crate::codec::{quoted_array, quoted_in_full};
-use crate::report::run::Report;
+use crate::report::Report;
+use crate::scenario::{
+    Bounds, Expectation, ExpectedGrant, ExpectedLeader, ExpectedRead, ExpectedWrite,
+};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::protocol::Reason;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::RunInfo;
 use crate::trace::history::{Grant, GroupHistory, Operation, RegisterOperation, RoleSpan};
+use crate::verdict::FindingId;
 
 /// The allowed difference between an actual and an expected time.
 const TOLERANCE_MICROS: u64 = 1000;
@@ -85,7 +81,11 @@ impl fmt::Display for Mismatch {
 
 /// Returns all mismatches, in the key order of the file format. Ignores [`Expectation::protected`],
 /// which a single run cannot verify.
-pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> Vec<Mismatch> {
+pub fn compare(
+    expected: &Expectation,
+    report: &Report,
+    run_info: &RunInfo,
+) -> Vec<Mismatch> {
     let mut comparison = Comparison { run_info, mismatches: Vec::new() };
     if let Some(verdict) = expected.verdict {
         comparison.check_eq("verdict", verdict.keyword(), report.verdict.keyword());

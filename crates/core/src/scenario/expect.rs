@@ -8,11 +8,11 @@ use serde::de::{DeserializeSeed as _, Error as _, MapAccess};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
-use crate::check::{FindingId, Metric, Verdict};
 use crate::codec::{self, FromMap, Parse, ShortOrLong, describe_value, is_default, pairs};
 use crate::sim::protocol::{Outcome, Reason};
 use crate::sim::setting::Keyword as _;
 use crate::sim::time::{Duration, Instant};
+use crate::verdict::{FindingId, Metric, Verdict};
 
 /// The expected outcome of a run. Omitted keys are not compared, and times may differ by 1 ms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -242,7 +242,7 @@ impl<T: Copy> Bounds<T> {
         Self { min: Some(value), max: Some(value) }
     }
 
-    pub(super) fn map<U>(self, convert: fn(T) -> U) -> Bounds<U> {
+    pub(crate) fn map<U>(self, convert: fn(T) -> U) -> Bounds<U> {
         Bounds { min: self.min.map(convert), max: self.max.map(convert) }
     }
 }
