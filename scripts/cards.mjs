@@ -25,7 +25,7 @@ function systemOf({
 }) {
   return (
     service.system ??
-    read(`crates/core/presets/${service.preset.name ?? service.preset}.json`).system
+    read(`crates/engine/presets/${service.preset.name ?? service.preset}.json`).system
   );
 }
 

@@ -123,7 +123,7 @@ run_tests() {
     # A release build starts differently, so the tests of loading run again.
     browser_tests "Browser tests of the release build" dist e2e/release/*.test.mjs e2e/loading.test.mjs
     # Packs what is already built. Only `./dev release` optimizes the tool and compiles the library's package.
-    step "Packaging the library" cargo package --locked --allow-dirty --no-verify --package leaseline
+    step "Packaging the library" cargo package --locked --allow-dirty --no-verify --package leaseline-engine
     LEASELINE_RELEASE_DIR=target/test-release pack_and_check --profile debug
   fi
   end_step

@@ -10,12 +10,12 @@ use crate::app::panels::{Card, PanelState};
 use crate::app::place::Place;
 use crate::app::report::DesignForm;
 use crate::app::route::Theme;
-use leaseline::Scenario;
-use leaseline::analysis::sweep::Parameter;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::id::RecordId;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_analysis::sweep::Parameter;
 use leaseline_draw::view::Folding;
+use leaseline_engine::Scenario;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 use std::rc::Rc;
 
 /// A state change requested by the pointer, keyboard, a menu, a link or a test.

@@ -1,18 +1,17 @@
 //! Formats numbers and names for display, and parses the durations that the user types.
 
-use leaseline::Run;
-use leaseline::scenario::quoted_array;
-use leaseline::scenario::{PauseCause, parse_duration};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::{Duration, Instant};
-pub(crate) use leaseline::trace::describe::{
+use leaseline_engine::Run;
+use leaseline_engine::scenario::{PauseCause, parse_duration, quoted_array};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::{Duration, Instant};
+pub(crate) use leaseline_engine::trace::describe::{
     TimeFormat, capitalized, duration, instant, leading_name, list, process, sentence_case,
     time_of_day, typeset,
 };
-use leaseline::trace::describe::{pause_cause, request};
+use leaseline_engine::trace::describe::{pause_cause, request};
 use std::ops::RangeInclusive;
 
 const MICROS_PER_SECOND: u64 = 1_000_000;

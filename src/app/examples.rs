@@ -4,9 +4,9 @@
 use crate::app::command::Command;
 use crate::app::lesson::{LessonCommand, plain_text};
 use crate::app::search::{Terms, rank};
-use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Scenario};
 use leaseline_course::gallery::{Entry, LESSONS, course, gallery};
+use leaseline_engine::scenario::link::{self, LinkError};
+use leaseline_engine::scenario::{Document, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -8,9 +8,9 @@ use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::explanation::event::{EventKind, Row};
 use crate::app::report::DesignForm;
 use crate::app::share::options::ShareOptions;
-use leaseline::Scenario;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::setting::SettingType as _;
+use leaseline_engine::Scenario;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::setting::SettingType as _;
 use std::rc::Rc;
 
 /// The state of everything around the timeline.

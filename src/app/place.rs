@@ -1,6 +1,6 @@
 //! The four places of the page.
 
-use leaseline::sim::setting::keyword_enums;
+use leaseline_engine::sim::setting::keyword_enums;
 
 keyword_enums! {
     /// A place of the page. Each has its own URL.

@@ -3,8 +3,8 @@
 //! A [`Story`] maps playing time to simulated time. It slows down at each *beat*, an event that has
 //! a caption.
 
-use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Story;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 /// The playback state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,10 +2,10 @@
 
 use crate::app::lesson::LessonPosition;
 use crate::app::place::Place;
-use leaseline::scenario;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::setting::{Keyword, keyword_enums};
-use leaseline::sim::time::Instant;
+use leaseline_engine::scenario;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::setting::{Keyword, keyword_enums};
+use leaseline_engine::sim::time::Instant;
 
 keyword_enums! {
     /// The color theme.

@@ -9,10 +9,10 @@ use crate::app::edit::tool::Tool;
 use crate::app::explanation::event::Events;
 use crate::app::playback::Playback;
 use crate::app::run::{Run, ShownScenario};
-use leaseline::analysis::sweep::Parameter;
-use leaseline::sim::id::RecordId;
-use leaseline::sim::time::{Instant, TimeRange};
+use leaseline_analysis::sweep::Parameter;
 use leaseline_draw::view::{Folding, Px, Story, TimeScale, px};
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::time::{Instant, TimeRange};
 use std::cell::OnceCell;
 use std::rc::Rc;
 

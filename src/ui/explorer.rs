@@ -11,11 +11,11 @@ use crate::app::panels::Card;
 use crate::app::place::Place;
 use crate::app::state::App;
 use crate::ui::worker::{self, Listener, Sender};
-use leaseline::analysis::sweep::{Stretch, Sweep};
-use leaseline::scenario::Scenario;
+use leaseline_analysis::sweep::{Stretch, Sweep};
 use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Strip;
+use leaseline_engine::scenario::Scenario;
 use leaseline_worker::{DesignState, RequestId, WorkerRequest, WorkerResponse, decode};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -385,6 +385,7 @@ impl Connection {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use leaseline_analysis::Analyze as _;
 
     #[test]
     fn only_a_current_response_replaces_the_deferred_update() {
@@ -395,7 +396,7 @@ mod tests {
 
         let conclusion = crate::app::state::page("paused-holder")
             .scenario()
-            .explore(leaseline::Options::default().with_moves(1))
+            .explore(leaseline_analysis::explore::Options::default().with_moves(1))
             .unwrap();
         let state = Rc::new(DesignState { conclusion, is_searched: true, is_done: true });
         assert_eq!(connection.receive_design(current_id, state.clone()), None);

@@ -3,7 +3,7 @@
 use crate::app::state::App;
 use crate::web::{document, may_block_downloads, ok_or_log, session};
 use gloo_events::{EventListener, EventListenerOptions};
-use leaseline::scenario;
+use leaseline_engine::scenario;
 use wasm_bindgen::JsValue;
 use web_sys::{Document, Element};
 

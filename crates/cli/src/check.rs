@@ -5,17 +5,17 @@
 
 use std::path::Path;
 
-use leaseline::analysis::explore::{Explorer, Phase, format_count};
-use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::run::write_outcome;
-use leaseline::scenario::{Expectation, Protection, Variant, quoted};
-use leaseline::trace::describe;
-use leaseline::verdict::FindingId;
-use leaseline::{Conclusion, Document, Options, Rating, Run, Scenario};
+use leaseline_analysis::explore::{Conclusion, Explorer, Options, Phase, format_count};
+use leaseline_analysis::guarantee::assumption_ids;
 use leaseline_course::judge::verify_lesson;
 use leaseline_design::assessment::wrap_after;
 use leaseline_design::availability;
 use leaseline_draw::figure::{FigureFile, is_svg};
+use leaseline_engine::run::write_outcome;
+use leaseline_engine::scenario::{Expectation, Protection, Variant, quoted};
+use leaseline_engine::trace::describe;
+use leaseline_engine::verdict::FindingId;
+use leaseline_engine::{Document, Rating, Run, Scenario};
 
 use crate::explore::run_in_parallel;
 use crate::input::{self, Input};

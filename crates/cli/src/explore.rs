@@ -7,14 +7,16 @@
 
 use std::io::ErrorKind;
 
-use leaseline::analysis::explore::{Budget, Clocks, Conclusion, SearchTask, TestedAssumption};
-use leaseline::scenario::{AvailabilityLimits, Keyword as _, parse_duration, quoted};
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::plain;
-use leaseline::{Options, Rating, Scenario};
+use leaseline_analysis::explore::{
+    Budget, Clocks, Conclusion, Options, SearchTask, TestedAssumption,
+};
 use leaseline_design::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
 use leaseline_design::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
 use leaseline_design::remedy::patch_between;
+use leaseline_engine::scenario::{AvailabilityLimits, Keyword as _, parse_duration, quoted};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Rating, Scenario};
 use rayon::prelude::*;
 use serde::Serialize;
 use serde_json::{Value, json};

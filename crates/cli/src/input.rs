@@ -5,14 +5,14 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::quoted;
-use leaseline::scenario::{self, Variant};
-use leaseline::sim::setting::Keyword;
-use leaseline::{Document, Errors, Run, Scenario};
+use leaseline_analysis::Analyze as _;
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_course::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline_draw::figure::{FigureSource, is_svg};
+use leaseline_engine::scenario::link::{self, LinkError};
+use leaseline_engine::scenario::{self, Variant, quoted};
+use leaseline_engine::sim::setting::Keyword;
+use leaseline_engine::{Document, Errors, Run, Scenario};
 
 use crate::{Error, Result};
 
@@ -91,7 +91,7 @@ impl<'a> Input<'a> {
     /// Runs one of the document's scenarios, and warns about faults that matched no message.
     pub(crate) fn run(&self, scenario: &Scenario) -> Result<Run> {
         let mut run = scenario.explain().map_err(|errors| self.invalid(&errors))?;
-        run.warnings.extend(leaseline::run::unmatched_faults(&run.plan, &run.trace));
+        run.warnings.extend(leaseline_engine::run::unmatched_faults(&run.plan, &run.trace));
         Ok(run)
     }
 

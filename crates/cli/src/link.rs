@@ -1,7 +1,7 @@
 //! `leaseline link` and `leaseline open`: encode and decode links.
 
-use leaseline::scenario::link::{self, LONG_LINK_LEN};
 use leaseline_draw::figure::is_svg;
+use leaseline_engine::scenario::link::{self, LONG_LINK_LEN};
 
 use crate::input::{self, Input};
 use crate::output::{Output, scenario_file_text};

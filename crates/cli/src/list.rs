@@ -42,7 +42,7 @@ pub(crate) fn list(arguments: &Arguments) -> Result<Output> {
 }
 
 fn load(name: &'static str) -> Result<Entry> {
-    let leaseline::Document { scenario, variants, .. } = Input::load(name, None)?.document;
+    let leaseline_engine::Document { scenario, variants, .. } = Input::load(name, None)?.document;
     let variants =
         variants.into_iter().map(|variant| Variant { name: variant.name, title: variant.title });
     Ok(Entry {

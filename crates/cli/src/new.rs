@@ -3,13 +3,12 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use leaseline::Errors;
-use leaseline::Scenario;
-use leaseline::model::service::System;
-use leaseline::scenario::{Keyword as _, Preset, Service, closest, parse_duration, print};
-use leaseline::sim::protocol::LeaseOverrides;
-use leaseline::sim::time::Duration;
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{Keyword as _, Preset, Service, closest, parse_duration, print};
+use leaseline_engine::sim::protocol::LeaseOverrides;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::{Errors, Scenario};
 use serde_json::{Value, json};
 
 use crate::input::keyword;

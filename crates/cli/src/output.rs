@@ -5,9 +5,9 @@ use std::fs::Metadata;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use leaseline::Document;
-use leaseline::scenario::json::pretty_print;
 use leaseline_draw::figure::{FigureSource, is_only_a_picture};
+use leaseline_engine::Document;
+use leaseline_engine::scenario::json::pretty_print;
 use serde::Serialize;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;

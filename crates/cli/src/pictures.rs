@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use leaseline::scenario::{PictureTheme, ViewMode};
 use leaseline_course::gallery::{gallery, picture_name};
 use leaseline_draw::Width;
 use leaseline_draw::pictures::Picture;
+use leaseline_engine::scenario::{PictureTheme, ViewMode};
 use rayon::prelude::*;
 use serde::Serialize;
 

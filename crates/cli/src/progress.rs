@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use leaseline::analysis::explore::format_count;
+use leaseline_analysis::explore::format_count;
 
 /// Returns to the start of the line and clears it.
 const CLEAR: &str = "\r\u{1b}[K";

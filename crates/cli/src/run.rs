@@ -1,8 +1,8 @@
 //! `leaseline run`: runs a scenario and prints the result.
 
-use leaseline::report::ReportHeader;
-use leaseline::trace::describe::plain;
-use leaseline::trace::listing;
+use leaseline_engine::report::ReportHeader;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::trace::listing;
 
 use crate::Result;
 use crate::input::{Input, ScenarioArgs};

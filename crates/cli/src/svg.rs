@@ -4,12 +4,12 @@
 
 use std::path::{Path, PathBuf};
 
-use leaseline::Run;
-use leaseline::scenario::{self, FigureOptions, PictureTheme, Scenario, ViewMode};
-use leaseline::sim::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::figure::{FigureError, FigureFile, is_svg};
 use leaseline_draw::pictures::Picture;
+use leaseline_engine::Run;
+use leaseline_engine::scenario::{self, FigureOptions, PictureTheme, Scenario, ViewMode};
+use leaseline_engine::sim::time::Instant;
 
 use crate::input::{Input, keyword, read_editable};
 use crate::output::{FileKind, Output, create_directory, write_file};

@@ -1,10 +1,10 @@
 //! Formats a run for a terminal of 80 columns.
 
-use leaseline::Run;
-use leaseline::report::Cells;
-use leaseline::table::{Length, Line, Row};
-use leaseline::trace::describe;
 use leaseline_design::assessment::{wrap, wrap_after};
+use leaseline_engine::Run;
+use leaseline_engine::report::Cells;
+use leaseline_engine::table::{Length, Line, Row};
+use leaseline_engine::trace::describe;
 
 /// Formats the table and then the verdict, which thus stays on the screen. With `is_verbose`, the
 /// events, the findings and the causes come between them.

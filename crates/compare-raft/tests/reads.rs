@@ -1,7 +1,7 @@
 //! Checks that the Raft model and raft-rs agree on stale reads, in both raft-rs read modes.
 
-use leaseline::scenario::Document;
 use leaseline_compare_raft::{ELECTION_TICKS, Fault, Group, ReadResult};
+use leaseline_engine::scenario::Document;
 use raft::ReadOnlyOption;
 
 /// The length of a raft-rs tick in the model.

@@ -1,7 +1,7 @@
 //! The servers of a running lock service, and the faults that can be injected into them.
 
 use anyhow::{Context as _, Error, Result, bail};
-use leaseline::scenario::parse_duration;
+use leaseline_engine::scenario::parse_duration;
 use tempfile::TempDir;
 
 use crate::script::{Cut, Fault, FaultKind, Service};

@@ -4,8 +4,8 @@ use std::fs;
 use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
-use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::parse_duration;
+use leaseline_engine::scenario::json::pretty_print;
+use leaseline_engine::scenario::parse_duration;
 use leaseline_verify::conformance::{Behavior, Observation, Recording, Response, Snippet};
 use leaseline_verify::files;
 use rayon::prelude::*;

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result, anyhow, ensure};
-use leaseline::model::service;
+use leaseline_engine::model::service;
 use leaseline_verify::conformance::{Probe, Snippet};
 
 use crate::cluster::Cluster;

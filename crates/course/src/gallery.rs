@@ -107,8 +107,8 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use leaseline::run::compile;
-    use leaseline::scenario::Document;
+    use leaseline_engine::run::compile;
+    use leaseline_engine::scenario::Document;
 
     #[test]
     fn every_file_is_listed_once() {

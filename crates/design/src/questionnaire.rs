@@ -6,23 +6,24 @@
 //! [`Questionnaire::design`] gives the scenario without faults. [`most_instructive`] then adds a
 //! *schedule*: the pause or crash that best shows what the design does or prevents.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::{Explorer, Options, without_faults};
-use leaseline::model::client::Condition;
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::model::service::{KeywordSetting, System};
-use leaseline::run::{Run, compile};
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Explorer, Options, without_faults};
+use leaseline_engine::Rating;
+use leaseline_engine::model::client::Condition;
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::model::service::{KeywordSetting, System};
+use leaseline_engine::run::{Run, compile};
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::scenario::{
     Action, AvailabilityLimits, CheckMethod, CheckStep, Client, Errors, Fault, FenceOn, Pause,
     PauseStart, Preset, Resource, Scenario, Service, Step, Write, WriteElse, print,
 };
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::describe;
-use leaseline::verdict::{FindingId, Verdict};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::describe;
+use leaseline_engine::verdict::{FindingId, Verdict};
 
 // The positions in the scenario's lists of clients and resources.
 const HOLDER: ProcessId = ProcessId(0);

@@ -8,14 +8,13 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::str::FromStr;
 
-use leaseline::Run;
-use leaseline::sim::time::Instant;
+use leaseline_engine::Run;
+use leaseline_engine::sim::time::Instant;
 
-use crate::view::Layers;
 use crate::view::{
-    Font, Layout, Px, Scene, SceneOptions, Slide, Widescreen, picture_range, slides,
+    Font, Layers, Layout, Px, Scene, SceneOptions, Slide, Widescreen, picture_range, slides,
 };
-use leaseline::scenario::ViewMode;
+use leaseline_engine::scenario::ViewMode;
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;

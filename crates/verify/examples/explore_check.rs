@@ -6,10 +6,11 @@
 //! limits the search to a random sample of single changes and pairs. `SCENARIO` may be `all`.
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Options};
-use leaseline::scenario::{Document, Errors, Scenario};
-use leaseline::sim::time::Duration;
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_course::gallery::gallery;
+use leaseline_engine::scenario::{Document, Errors, Scenario};
+use leaseline_engine::sim::time::Duration;
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };

@@ -8,6 +8,7 @@ use std::num::ParseIntError;
 use std::ops::Range;
 use std::process::ExitCode;
 
+use leaseline_analysis::Analyze as _;
 use leaseline_design::availability;
 use leaseline_verify::guarantees::{
     check_monitors, check_soundness, check_stable_analysis, check_stable_answer,

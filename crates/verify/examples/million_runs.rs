@@ -6,11 +6,11 @@
 //! Run it with `cargo run --release --example million_runs`. An optional argument sets the number
 //! of runs in thousands, which is useful under a profiler.
 
-use leaseline::check::Monitors;
-use leaseline::run::{Plan, Simulator, compile};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Document, Errors};
 use leaseline_course::gallery::gallery_entry;
+use leaseline_engine::check::Monitors;
+use leaseline_engine::run::{Plan, Simulator, compile};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::{Document, Errors};
 use std::num::NonZero;
 use std::thread;
 

@@ -7,12 +7,12 @@
 
 use std::process::ExitCode;
 
-use leaseline::analysis::explore::Options;
-use leaseline::scenario::{AvailabilityLimits, Scenario};
-use leaseline::sim::time::Duration;
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_design::availability::{self, Availability, AvailabilityMetric, Tuning, tune};
 use leaseline_design::questionnaire::Work;
+use leaseline_engine::scenario::{AvailabilityLimits, Scenario};
+use leaseline_engine::sim::time::Duration;
 use leaseline_verify::fixtures::answers;
 
 /// Settings that an operator might have, each after the name of its library or lock service.

@@ -4,10 +4,10 @@
 //! With `ASSUMPTION`, drops that assumption and prints a minimized scenario with a stale read. The
 //! assumption is `drift`, `running-clocks`, or the keyword of a safety rule.
 
-use leaseline::scenario::{Node, Scenario, json, print};
-use leaseline::sim::protocol::{ReadMode, SafetyRule};
-use leaseline::sim::setting::Keyword as _;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::scenario::{Node, Scenario, json, print};
+use leaseline_engine::sim::protocol::{ReadMode, SafetyRule};
+use leaseline_engine::sim::setting::Keyword as _;
+use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_verify::raft_schedules::{DroppedAssumptions, Totals, check_schedules, scenario};
 
 /// The number of scenarios with a stale read that are shrunk to find a small one.

@@ -1,8 +1,8 @@
 //! Shorthands for tests of design changes.
 
-use leaseline::Scenario;
-use leaseline::analysis::explore::{Budget, Options};
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_design::assessment::{Detail, Fix, assess};
+use leaseline_engine::Scenario;
 
 /// A budget without any search. It is enough to rate a change by the guarantee analysis and by a
 /// run without faults.

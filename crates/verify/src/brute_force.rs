@@ -1,17 +1,17 @@
 //! A brute-force search for safety violations, used to check the explorer. The two share only the
 //! simulator and the monitors.
 
-use leaseline::check::Monitors;
-use leaseline::run::{Plan, Simulator, compile, simulate};
-use leaseline::scenario::Scenario;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::{
+use leaseline_engine::check::Monitors;
+use leaseline_engine::run::{Plan, Simulator, compile, simulate};
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::{
     FaultKind, FaultSetup, MessageFault, MessageFaultSetup, PauseSetup, Thread,
 };
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::{PauseInfo, RecordKind, Trace};
-use leaseline::verdict::Verdict;
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::{PauseInfo, RecordKind, Trace};
+use leaseline_engine::verdict::Verdict;
 
 /// The start times and durations to try.
 pub struct Grid {

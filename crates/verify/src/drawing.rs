@@ -3,15 +3,15 @@
 //! The checks see what a reader sees: shapes and texts. They know nothing of how the drawing code
 //! ties labels to marks, and tell what a label describes from its words.
 
-use leaseline::Run;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::id::RecordId;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::Operation;
 use leaseline_draw::view::{
     Area, Arrow, Delivery, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, px,
 };
+use leaseline_engine::Run;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::Operation;
 
 /// The layouts of a laptop's playground, of an embed and of a phone.
 pub fn layouts(view: ViewMode) -> [Layout; 3] {

@@ -1,8 +1,8 @@
 //! Fingerprints of the gallery traces, shared by the native and browser tests.
 
-use leaseline::run::{compile, simulate};
-use leaseline::scenario::Document;
 use leaseline_course::gallery::gallery;
+use leaseline_engine::run::{compile, simulate};
+use leaseline_engine::scenario::Document;
 
 /// Returns a `scenario / variant: fingerprint` line for each gallery scenario and variant.
 pub fn for_gallery() -> String {

@@ -1,12 +1,12 @@
 //! Loads and runs scenarios for tests. These functions panic if a scenario is invalid.
 
-use leaseline::analysis::explore::Explorer;
-use leaseline::scenario::{Expectation, Library, Preset, parse_duration, print};
-use leaseline::verdict::FindingId;
-use leaseline::{Conclusion, Document, Options, Report, Run, Scenario};
+use leaseline_analysis::explore::{Conclusion, Explorer, Options};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_design::assessment::{Assessor, Detail, Stage};
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::scenario::{Expectation, Library, Preset, parse_duration, print};
+use leaseline_engine::verdict::FindingId;
+use leaseline_engine::{Document, Report, Run, Scenario};
 use serde_json::{Map, Value, json};
 
 use crate::files;

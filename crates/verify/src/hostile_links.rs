@@ -5,8 +5,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use leaseline::scenario::link::encode;
 use leaseline_course::gallery::DEFAULT_SCENARIO;
+use leaseline_engine::scenario::link::encode;
 use miniz_oxide::deflate::compress_to_vec;
 use serde_json::{Value, json};
 

@@ -7,22 +7,22 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fastrand::Rng;
-use leaseline::check::is_linearizable;
-use leaseline::report::Report;
-use leaseline::run::{Plan, Simulator, compile};
-use leaseline::scenario::{
+use leaseline_engine::check::is_linearizable;
+use leaseline_engine::report::Report;
+use leaseline_engine::run::{Plan, Simulator, compile};
+use leaseline_engine::scenario::{
     Action, Client, Clock, Cut, Fault, Group, GroupStart, Network, Node, Pause, PauseStart,
     ProcessName, Scenario, Step, Transfer, Write,
 };
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::{MessageFault, MessageFaultSetup};
-use leaseline::sim::protocol::{
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::{MessageFault, MessageFaultSetup};
+use leaseline_engine::sim::protocol::{
     Command, LeaseOverrides, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
     RequestKind, SafetyRule,
 };
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::{RecordKind, Trace};
-use leaseline::verdict::FindingId;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::{RecordKind, Trace};
+use leaseline_engine::verdict::FindingId;
 
 use crate::fixtures::has_finding;
 

@@ -3,13 +3,13 @@
 //! A scenario is built from a list of numbers, one per decision. After the list ends, each decision
 //! takes its simplest option. Proptest shrinks a scenario by using fewer or smaller numbers.
 
-use leaseline::Document;
-use leaseline::model::client::{Else, TokenChoice, WriteElse};
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::model::service::{FaultEffect, System};
-use leaseline::scenario::PauseCause;
-use leaseline::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
-use leaseline::sim::setting::{Keyword, Setting, SettingKind};
+use leaseline_engine::Document;
+use leaseline_engine::model::client::{Else, TokenChoice, WriteElse};
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::model::service::{FaultEffect, System};
+use leaseline_engine::scenario::PauseCause;
+use leaseline_engine::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
+use leaseline_engine::sim::setting::{Keyword, Setting, SettingKind};
 use serde_json::{Value, json};
 
 // Some of the names and strings are awkward, to test quoting and parsing.

@@ -1,14 +1,15 @@
 //! Checks what a design's report promises, by running ordinary scenarios instead of the search.
 
 use fastrand::Rng;
-use leaseline::model::service::System;
-use leaseline::scenario::{Library, Pause, PauseStart, Preset, Service};
-use leaseline::sim::protocol::{Note, Outcome, Ttl};
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Options, Scenario, Verdict};
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{Library, Pause, PauseStart, Preset, Service};
+use leaseline_engine::sim::protocol::{Note, Outcome, Ttl};
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::{Scenario, Verdict};
 
 /// Returns a valid design that somebody could enter in *Check my design*.
 pub fn random_design(seed: u64) -> Scenario {
@@ -67,7 +68,7 @@ pub fn check_report(design: &Scenario) -> Result<(), String> {
     let report = assess(design, Options::default().with_moves(1), Detail::Brief)
         .map_err(|errors| errors.to_string())?;
     let refuted = |claim: &str, scenario: &Scenario| {
-        format!("{claim} is false in {}", leaseline::scenario::print(scenario))
+        format!("{claim} is false in {}", leaseline_engine::scenario::print(scenario))
     };
     let shorter =
         report.conclusion.harmful_pause.and_then(|pause| shorter_harmful_pause(design, pause));

@@ -1,6 +1,6 @@
 //! Random scenarios for proptest.
 
-use leaseline::Scenario;
+use leaseline_engine::Scenario;
 use proptest::prelude::*;
 
 use crate::random::{self, Coordinator};

@@ -1,8 +1,8 @@
 //! Verifies and grades exercises. Both can involve searches, which would block the page.
 
-use leaseline::scenario::Error;
-use leaseline::{Document, Errors};
 use leaseline_course::judge::{Grade, Grader, Submission, parse_submissions, verify_lesson};
+use leaseline_engine::scenario::Error;
+use leaseline_engine::{Document, Errors};
 
 use crate::{RequestId, WorkerResponse};
 

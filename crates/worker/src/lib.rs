@@ -12,10 +12,10 @@ mod report;
 
 use std::rc::Rc;
 
-use leaseline::analysis::explore::{Explorer, Phase};
-use leaseline::analysis::sweep::Sweeper;
-use leaseline::{Options, Scenario};
+use leaseline_analysis::explore::{Explorer, Options, Phase};
+use leaseline_analysis::sweep::Sweeper;
 use leaseline_design::questionnaire::most_instructive;
+use leaseline_engine::Scenario;
 
 use exercise::Grading;
 use report::ReportJob;

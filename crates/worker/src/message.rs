@@ -2,10 +2,11 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::sweep::{Stretch, Sweep};
-use leaseline::{Conclusion, Scenario};
+use leaseline_analysis::explore::Conclusion;
+use leaseline_analysis::sweep::{Stretch, Sweep};
 use leaseline_course::judge::Grade;
 use leaseline_design::assessment::DesignReport;
+use leaseline_engine::Scenario;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -51,7 +52,7 @@ pub enum WorkerResponse {
     /// The result of a sweep.
     Stretches(RequestId, Vec<Stretch>),
     /// The problems of a lesson.
-    Problems(RequestId, Vec<leaseline::scenario::Error>),
+    Problems(RequestId, Vec<leaseline_engine::scenario::Error>),
     /// A grade for each submission, or the reason that nothing can be graded.
     Grades(RequestId, Result<Vec<Grade>, String>),
 }

@@ -6,8 +6,9 @@
 
 use std::rc::Rc;
 
-use leaseline::{Options, Scenario};
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{Assessor, Detail, Stage};
+use leaseline_engine::Scenario;
 
 use crate::{RequestId, STEP_RECORDS, WorkerResponse};
 

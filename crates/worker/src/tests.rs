@@ -1,10 +1,11 @@
 //! Drives a [`Worker`] as the page would. The first field of a message is its request ID.
 
-use leaseline::analysis::sweep::{Parameter, Sweep};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Document, Rating, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::sweep::{Parameter, Sweep};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_design::assessment::{DesignReport, Detail, assess};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::{Document, Rating, Scenario, Verdict};
 
 use super::*;
 

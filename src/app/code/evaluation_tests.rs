@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::scenario::step_path;
-use leaseline::sim::id::{FencingToken, ProcessId, ResourceId};
-use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
-use leaseline::trace::history::{History, Message};
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::scenario::step_path;
+use leaseline_engine::sim::id::{FencingToken, ProcessId, ResourceId};
+use leaseline_engine::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline_engine::trace::history::{History, Message};
+use leaseline_engine::trace::{Record, RecordKind};
 
 use super::statements;
 use crate::app::state::App;

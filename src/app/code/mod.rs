@@ -16,8 +16,8 @@ pub(crate) use rules::{RuleLine, RuleSetting, reaction_label, rule_lines};
 
 use std::mem::discriminant;
 
-use leaseline::Warning;
-use leaseline::scenario::{Scenario, print};
+use leaseline_engine::Warning;
+use leaseline_engine::scenario::{Scenario, print};
 use serde_json::Value;
 
 use crate::app::describe;

@@ -3,14 +3,18 @@
 //! A loop or a restart runs a line several times. Each *execution* lasts from the record that
 //! starts its step until the client starts another step, stops or crashes.
 
-use leaseline::scenario::step_path;
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind, RoundSkip};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe::{self, short_duration};
-use leaseline::trace::history::{ClientStatus, DeniedRequest, Message, Operation, StepStart};
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::scenario::step_path;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::{
+    MessageName, Note, Outcome, Payload, RequestKind, RoundSkip,
+};
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe::{self, short_duration};
+use leaseline_engine::trace::history::{
+    ClientStatus, DeniedRequest, Message, Operation, StepStart,
+};
+use leaseline_engine::trace::{Record, RecordKind};
 
 use crate::app::edit::program::outline;
 use crate::app::run::{Run, ShownScenario};

@@ -1,12 +1,12 @@
 //! A client's steps as pseudocode.
 
-use leaseline::model::client::{ClientSettings, OnDenial, OpKind, WriteOp};
-use leaseline::scenario::{
+use leaseline_engine::model::client::{ClientSettings, OnDenial, OpKind, WriteOp};
+use leaseline_engine::scenario::{
     Action, Check, CheckMethod, Condition, Else, TokenChoice, Write, WriteElse,
 };
-use leaseline::sim::id::{ProcessId, ResourceId};
-use leaseline::sim::protocol::ReleaseChecks;
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::id::{ProcessId, ResourceId};
+use leaseline_engine::sim::protocol::ReleaseChecks;
+use leaseline_engine::sim::time::Instant;
 
 use crate::app::describe;
 use crate::app::edit::program::{StepPath, WrittenStep, outline, unroll};

@@ -1,10 +1,10 @@
 //! A resource's checks as pseudocode.
 
-use leaseline::scenario::Check;
-use leaseline::sim::id::ResourceId;
-use leaseline::sim::protocol::{Outcome, Reason};
-use leaseline::sim::time::Instant;
-use leaseline::trace::history::Operation;
+use leaseline_engine::scenario::Check;
+use leaseline_engine::sim::id::ResourceId;
+use leaseline_engine::sim::protocol::{Outcome, Reason};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::history::Operation;
 
 use crate::app::describe;
 use crate::app::edit::Contents;

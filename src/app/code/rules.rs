@@ -3,15 +3,15 @@
 //! Four settings always have a line. Any other behavior of the library gets one if it acts in this
 //! run, so that the code explains the run without listing every setting.
 
-use leaseline::model::client::ClientSettings;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::protocol::{
-    AfterRestart, ExitCause, LossSignal, Note, OnLoss, RenewalMode, RequestError, RequestKind,
+use leaseline_engine::model::client::ClientSettings;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{
+    AfterRestart, ExitCause, LossSignal, MessageName, Note, OnLoss, RenewalMode, RequestError,
+    RequestKind,
 };
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::ClientNote;
-use leaseline::trace::{RecordKind, describe::short_duration};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::ClientNote;
+use leaseline_engine::trace::{RecordKind, describe::short_duration};
 
 use crate::app::code::LineNote;
 use crate::app::code::program::Printer;

@@ -1,15 +1,15 @@
 use std::collections::BTreeSet;
 
-use leaseline::analysis::explore::Explorer;
-use leaseline::analysis::explore::Options;
-use leaseline::scenario::{
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Explorer, Options};
+use leaseline_engine::scenario::{
     Action, Check, CheckMethod, Condition, Document, Fault, PauseStart, WriteElse, step_path,
 };
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{Note, Outcome, Ttl};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::{Rating, Verdict};
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::{Note, Outcome, Ttl};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Rating, Verdict};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{gallery_documents, load, versions};
@@ -25,7 +25,7 @@ use crate::app::edit::program::{destination, unroll};
 use crate::app::edit::{ClientEdit, Contents, Edit, NewStep, StepEdit, ValueEdit};
 use crate::app::playground::attack::attack;
 use crate::app::state::{App, page};
-use leaseline::sim::id::ProcessId;
+use leaseline_engine::sim::id::ProcessId;
 
 fn open(scenario: &Scenario) -> App {
     let mut app = page("two-deposits");
@@ -134,7 +134,7 @@ fn changing_the_contents_converts_the_writes() {
     // Only the pause makes both clients charge.
     let charges = bank([Edit::Contents(0, Contents::Charges)]);
     assert_eq!(charges.shown().run().report.metrics.duplicate_effects, 1);
-    let calm = leaseline::analysis::explore::without_faults(charges.scenario());
+    let calm = leaseline_analysis::explore::without_faults(charges.scenario());
     assert_eq!(calm.run().unwrap().report.metrics.duplicate_effects, 0);
 }
 

@@ -13,12 +13,12 @@ mod tests;
 use crate::app::edit::Edit;
 use crate::app::edit::tab::Tab;
 use crate::app::run::ShownScenario;
-use leaseline::model::resource::Check;
-use leaseline::scenario::{Control, parse_duration};
-use leaseline::sim::protocol::{GrantEnd, Note};
-use leaseline::sim::time::HORIZON;
 use leaseline_draw::view::interaction::control::{Complement, ENDLESS, Slider, Target};
 use leaseline_draw::view::interaction::gesture::Precision;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::scenario::{Control, parse_duration};
+use leaseline_engine::sim::protocol::{GrantEnd, Note};
+use leaseline_engine::sim::time::HORIZON;
 use serde_json::Value;
 use slider::slider;
 

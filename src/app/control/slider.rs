@@ -8,12 +8,12 @@ use crate::app::describe::{self, PPM_PER_PERCENT};
 use crate::app::edit::group::RateSetting;
 use crate::app::edit::is_same_message;
 use crate::app::run::ShownScenario;
-use leaseline::scenario::{Action, Client, Fault, FaultTime, step_path};
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::capitalized;
 use leaseline_draw::view::interaction::control::{ENDLESS, Slider, Target};
 use leaseline_draw::view::interaction::gesture::{TimelineItem, default_tick};
+use leaseline_engine::scenario::{Action, Client, Fault, FaultTime, step_path};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::capitalized;
 
 /// Returns the slider for a value, with default limits, or `None` if the value has no handle.
 pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {

@@ -1,11 +1,11 @@
 //! Drags knobs through real scenes and checks the scenarios that result.
 
 use super::*;
-use leaseline::scenario::{Changes, Document, Scenario, print};
-use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
 use leaseline_draw::view::interaction::control::{Emphasis, Knob};
 use leaseline_draw::view::{Layout, Px, Scene, SceneOptions, SwitchSlot, px};
+use leaseline_engine::scenario::{Changes, Document, Scenario, print};
+use leaseline_engine::sim::time::Instant;
 use serde_json::json;
 use std::rc::Rc;
 

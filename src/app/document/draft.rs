@@ -5,7 +5,7 @@
 //! so that "Reset" still works after a reload.
 
 use crate::app::document::version::Version;
-use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_engine::scenario::{self, Document, Errors, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::rc::Rc;

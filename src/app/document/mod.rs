@@ -16,8 +16,8 @@ use crate::app::edit::program::fault_count;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{Edit, PauseRef, fencing};
 use crate::app::run::ShownScenario;
-use leaseline::scenario::{Errors, Scenario};
 use leaseline_draw::Shared;
+use leaseline_engine::scenario::{Errors, Scenario};
 use std::rc::Rc;
 
 /// The open scenario: its committed version, its undo history and the edit in progress.

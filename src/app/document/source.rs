@@ -1,7 +1,7 @@
 //! The contents of the text editor, with the locations of any errors.
 
-use leaseline::scenario::{Document, Error, json};
-use leaseline::sim::sort::SortCompact as _;
+use leaseline_engine::scenario::{Document, Error, json};
+use leaseline_engine::sim::sort::SortCompact as _;
 use std::ops::Range;
 
 /// A scenario's source text and its errors.

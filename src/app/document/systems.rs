@@ -4,8 +4,8 @@ use crate::app::describe;
 use crate::app::document::OpenDocument;
 use crate::app::edit::{fencing, issues_tokens};
 use crate::app::run::Run;
-use leaseline::scenario::{Fault, Scenario};
-use leaseline::sim::protocol::LeaseOverrides;
+use leaseline_engine::scenario::{Fault, Scenario};
+use leaseline_engine::sim::protocol::LeaseOverrides;
 
 impl OpenDocument {
     /// Restores token checks that were removed because the previous lock service issued no tokens.
@@ -172,11 +172,11 @@ mod tests {
     use crate::app::command::Command;
     use crate::app::edit::{self, Edit};
     use crate::app::state::page;
-    use leaseline::model::resource::Check;
-    use leaseline::model::service::System;
-    use leaseline::scenario::Document;
-    use leaseline::sim::setting::SettingValue;
     use leaseline_course::gallery::gallery;
+    use leaseline_engine::model::resource::Check;
+    use leaseline_engine::model::service::System;
+    use leaseline_engine::scenario::Document;
+    use leaseline_engine::sim::setting::SettingValue;
     use serde_json::{Value, json};
 
     fn run_with(scenario: &Scenario, system: System) -> Result<Run, String> {

@@ -5,9 +5,9 @@
 
 use crate::app::document::worst_case::WorstCase;
 use crate::app::edit::program::{fault_count, outline};
-use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::{self, Document, Errors, Scenario};
 use leaseline_course::gallery::{self, Entry};
+use leaseline_engine::scenario::json::pretty_print;
+use leaseline_engine::scenario::{self, Document, Errors, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -1,7 +1,7 @@
 //! Opens the schedules behind a report's figures and assumptions.
 
 use crate::app::document::version::{Source, Version};
-use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_engine::scenario::{self, Document, Errors, Scenario};
 use std::rc::Rc;
 
 /// The origin of a scenario that the report opened to demonstrate something.
@@ -36,9 +36,9 @@ mod tests {
     use crate::app::place::Place;
     use crate::app::route::Route;
     use crate::app::state::{App, page};
-    use leaseline::sim::protocol::Ttl;
-    use leaseline::sim::time::Duration;
     use leaseline_design::availability::{AvailabilityMetric, Design};
+    use leaseline_engine::sim::protocol::Ttl;
+    use leaseline_engine::sim::time::Duration;
 
     #[test]
     fn worst_cases_lead_back_to_the_edited_scenario() {

@@ -2,10 +2,10 @@
 //!
 //! A new client is a copy of an existing one, its *model*, with a new name and a later start.
 
-use leaseline::scenario::{
+use leaseline_engine::scenario::{
     Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write, message_client,
 };
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::edit::operation::{for_each_write, neutral_amount, neutral_value, writes};
 use crate::app::edit::{EditError, not_found};

@@ -1,11 +1,11 @@
 //! The changes to a client's program that one of its writes offers.
 
-use leaseline::report::Stop;
-use leaseline::scenario::{Action, Write, WriteElse, step_path};
-use leaseline::sim::protocol::{
+use leaseline_engine::report::Stop;
+use leaseline_engine::scenario::{Action, Write, WriteElse, step_path};
+use leaseline_engine::sim::protocol::{
     LeaseSettings, LossDetection, MessageName, OnLoss, OnRejection, Outcome, RequestKind,
 };
-use leaseline::table::{Ground, Status};
+use leaseline_engine::table::{Ground, Status};
 
 use crate::app::edit::program::{StepPath, outline, step_at};
 use crate::app::edit::selection::sending_step;

@@ -2,8 +2,8 @@
 
 use crate::app::edit::pause::{clamp_duration, clamp_instant};
 use crate::app::edit::{EditError, not_found};
-use leaseline::scenario::{Fault, Scenario};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::scenario::{Fault, Scenario};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 /// A change to a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ fn set_clean(fault: &mut Fault, is_clean: bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::FaultTime;
+    use leaseline_engine::scenario::FaultTime;
 
     fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)

@@ -8,12 +8,13 @@
 
 use std::rc::Rc;
 
-use leaseline::Verdict;
-use leaseline::model::client::TokenChoice;
-use leaseline::model::resource::{Check, Checks, ResourceKind};
-use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
-use leaseline::sim::protocol::{Outcome, ReadMode};
+use leaseline_analysis::Analyze as _;
 use leaseline_design::remedy::with_keyed_additions;
+use leaseline_engine::Verdict;
+use leaseline_engine::model::client::TokenChoice;
+use leaseline_engine::model::resource::{Check, Checks, ResourceKind};
+use leaseline_engine::scenario::{FenceOn, Resource, Scenario, Service, Write};
+use leaseline_engine::sim::protocol::{Outcome, ReadMode};
 
 use crate::app::describe::list;
 use crate::app::edit::operation::{for_each_write, writes};
@@ -387,9 +388,9 @@ mod tests {
     use crate::app::command::Command;
     use crate::app::edit::Edit;
     use crate::app::state::page;
-    use leaseline::model::service::System;
-    use leaseline::scenario::Document;
     use leaseline_course::gallery::gallery;
+    use leaseline_engine::model::service::System;
+    use leaseline_engine::scenario::Document;
 
     fn with_checks(checks: &[Check]) -> Scenario {
         let mut scenario = Scenario::clone(page("paused-holder").scenario());

@@ -3,9 +3,9 @@
 use crate::app::describe::PPM_PER_PERCENT;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::run::ShownScenario;
-use leaseline::scenario::{Scenario, Transfer};
-use leaseline::sim::protocol::ReadMode;
-use leaseline::sim::time::{Duration, HORIZON, Instant};
+use leaseline_engine::scenario::{Scenario, Transfer};
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::sim::time::{Duration, HORIZON, Instant};
 use serde_json::Value;
 use std::ops::RangeInclusive;
 

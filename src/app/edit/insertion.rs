@@ -3,17 +3,17 @@
 //! The gesture is a [`Stroke`] from the instant where the pointer went down to the instant where it
 //! came up, in either direction. For a click, both instants are the same.
 
-use leaseline::model::service::FaultEffect;
-use leaseline::scenario::{
-    ClockStep, Cut, Fault, Pause, PauseCause, PauseStart, ProcessName, Scenario, Transfer,
-};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
-use leaseline::trace::describe::lower_first;
 use leaseline_draw::view::interaction::gesture::default_tick;
 use leaseline_draw::view::{Stroke, snap};
+use leaseline_engine::model::service::FaultEffect;
+use leaseline_engine::scenario::{
+    ClockStep, Cut, Fault, Pause, PauseCause, PauseStart, ProcessName, Scenario, Transfer,
+};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, Offset, TimeRange};
+use leaseline_engine::trace::describe::lower_first;
 
 use crate::app::edit::pause::{clamp_duration, clamp_instant};
 use crate::app::edit::selection::Selection;

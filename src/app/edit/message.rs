@@ -2,9 +2,9 @@
 
 use crate::app::describe;
 use crate::app::edit::EditError;
-use leaseline::scenario::{Fault, MAX_FAULTS, Scenario};
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Duration, HORIZON};
+use leaseline_engine::scenario::{Fault, MAX_FAULTS, Scenario};
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::{Duration, HORIZON};
 
 /// A change to the faults of one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,9 +130,9 @@ pub(super) fn describe_message_edit(name: &str, edit: MessageEdit) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::Client;
-    use leaseline::sim::id::ProcessId;
-    use leaseline::sim::protocol::RequestKind;
+    use leaseline_engine::scenario::Client;
+    use leaseline_engine::sim::id::ProcessId;
+    use leaseline_engine::sim::protocol::RequestKind;
 
     const WRITE: MessageName = MessageName {
         client: ProcessId(0),

@@ -39,13 +39,13 @@ pub(crate) use value::{Path, ValueEdit};
 use crate::app::describe;
 use crate::app::edit::group::describe_group_edit;
 use crate::app::edit::tab::process_name;
-use leaseline::model::resource::Check;
-use leaseline::model::service::System;
-use leaseline::scenario::{Errors, Fault, FaultTime, PauseStart, Preset, Scenario};
-use leaseline::sim::id::StepId;
-use leaseline::sim::protocol::{MessageName, Ttl};
-use leaseline::sim::time::Instant;
 use leaseline_draw::view::interaction::control::Slider;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{Errors, Fault, FaultTime, PauseStart, Preset, Scenario};
+use leaseline_engine::sim::id::StepId;
+use leaseline_engine::sim::protocol::{MessageName, Ttl};
+use leaseline_engine::sim::time::Instant;
 use std::rc::Rc;
 
 /// A change to a scenario.

@@ -7,14 +7,14 @@
 //! A [`StepId`] numbers the steps as they run, with loops unrolled. A [`StepPath`] locates a step
 //! as it is written in the file.
 
-use leaseline::Run;
-use leaseline::model::resource::ResourceKind;
-use leaseline::scenario::{Action, Client, Resource, Scenario, Step, Write, step_path};
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::StepStart;
+use leaseline_engine::Run;
+use leaseline_engine::model::resource::ResourceKind;
+use leaseline_engine::scenario::{Action, Client, Resource, Scenario, Step, Write, step_path};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::history::StepStart;
 
 use crate::app::edit::program::{self, StepPath, siblings_mut};
 use crate::app::edit::{EditError, not_found};

@@ -5,10 +5,10 @@
 
 use crate::app::describe::{self, TimeFormat};
 use crate::app::edit::{EditError, not_found};
-use leaseline::Run;
-use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline_engine::Run;
+use leaseline_engine::scenario::{Pause, PauseCause, PauseStart, Scenario};
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::time::{Duration, HORIZON, Instant, TimeRange};
 
 /// The minimum duration of an edited pause or fault. Anything shorter is too small to drag.
 pub(crate) const MIN_PAUSE: Duration = Duration::from_millis(10);

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::scenario::{
+use leaseline_engine::scenario::{
     Action, Client, Fault, MAX_STEPS, Pause, PauseStart, Scenario, Step, step_count, step_names,
     step_path,
 };
-use leaseline::sim::id::StepId;
+use leaseline_engine::sim::id::StepId;
 
 use crate::app::direction::Direction;
 use crate::app::edit::operation::later_sibling;

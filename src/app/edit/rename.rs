@@ -3,7 +3,7 @@
 use crate::app::edit::client::replace_name;
 use crate::app::edit::operation::for_each_write;
 use crate::app::edit::schema::{Field, FieldKind};
-use leaseline::scenario::{Scenario, message_client, print};
+use leaseline_engine::scenario::{Scenario, message_client, print};
 use serde_json::Value;
 
 /// Serializes the scenario with a process renamed. The JSON Schema determines which strings refer
@@ -62,8 +62,8 @@ mod tests {
     use crate::app::command::Command;
     use crate::app::edit::{Edit, Path, ValueEdit};
     use crate::app::state::{App, page};
-    use leaseline::scenario::{Document, print};
     use leaseline_course::gallery::gallery;
+    use leaseline_engine::scenario::{Document, print};
 
     const SCENARIO: &str = r#"{
         "leaseline": 1, "title": "t",

@@ -1,7 +1,7 @@
 //! Changes what a resource holds, and converts the reads and writes that go to it.
 
-use leaseline::scenario::{Action, Check, Condition, ResourceKind, Scenario};
-use leaseline::sim::setting::keyword_enums;
+use leaseline_engine::scenario::{Action, Check, Condition, ResourceKind, Scenario};
+use leaseline_engine::sim::setting::keyword_enums;
 
 use crate::app::edit::fencing::{checks, set_keys};
 use crate::app::edit::operation::{for_each_write, neutral_value};

@@ -7,13 +7,14 @@ use crate::app::edit::group::{move_transfer, remove_transfer};
 use crate::app::edit::tab::{Tab, editable_processes, process_name};
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 use crate::app::run::ShownScenario;
-use leaseline::report::table::Row;
-use leaseline::scenario::{Fault, PauseStart, Scenario, Transfer};
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_analysis::cause::fault_impact;
 use leaseline_draw::view::interaction::control::{Knob, Target};
 use leaseline_draw::view::interaction::gesture::{Change, Part, TimelineItem};
+use leaseline_engine::report::table::Row;
+use leaseline_engine::scenario::{Fault, PauseStart, Scenario, Transfer};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 /// One part of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -172,7 +173,7 @@ impl Selection {
             }
             Self::Lane(_) => {}
         }
-        let impacts = paths.iter().filter_map(|it| run.fault_impact(scenario, &it.to_string()));
+        let impacts = paths.iter().filter_map(|it| fault_impact(run, scenario, &it.to_string()));
         paragraphs.extend(impacts.map(|impact| impact.text));
         paragraphs
     }

@@ -1,9 +1,9 @@
 //! Writes the value of a dragged knob into the scenario.
 
 use crate::app::edit::EditError;
-use leaseline::scenario::{Changes, Scenario};
-use leaseline::sim::time::Offset;
 use leaseline_draw::view::interaction::control::{Complement, Slider, Target};
+use leaseline_engine::scenario::{Changes, Scenario};
+use leaseline_engine::sim::time::Offset;
 use serde_json::Value;
 
 /// Writes a slider's value into the scenario.

@@ -1,11 +1,11 @@
 //! The edits that the code panel makes to a client, and to the *peers* that run the same program.
 
-use leaseline::scenario::{
+use leaseline_engine::scenario::{
     Action, CheckMethod, CheckStep, Condition, Else, ProcessName, Scenario, WriteElse,
 };
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::direction::Direction;
 use crate::app::edit::operation::{ensure_resource, later_sibling, new_operation};

@@ -5,12 +5,14 @@
 
 use crate::app::edit::fencing;
 use crate::app::run::Run;
-use leaseline::model::resource::Check;
-use leaseline::model::service::System;
-use leaseline::run::compile;
-use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, Service, settings_error};
-use leaseline::sim::protocol::{LeaseOverrides, Ttl};
-use leaseline::sim::setting::{SettingKind, SettingValue};
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::model::service::System;
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{
+    Fault, Library, Preset, Resource, Scenario, Service, settings_error,
+};
+use leaseline_engine::sim::protocol::{LeaseOverrides, Ttl};
+use leaseline_engine::sim::setting::{SettingKind, SettingValue};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
 /// issues no tokens, fencing is turned off, because fenced resources would reject every write.
@@ -174,7 +176,7 @@ mod tests {
                 .unwrap();
         let mut apply = |edit: Edit| {
             edit.apply(&mut scenario).unwrap();
-            leaseline::scenario::print(&scenario)["service"].clone()
+            leaseline_engine::scenario::print(&scenario)["service"].clone()
         };
         apply(Edit::Preset(Preset::named("client-go").unwrap()));
         let path = Path::default().key("service").key("preset").key("RetryPeriod");

@@ -5,9 +5,9 @@
 use crate::app::describe;
 use crate::app::edit::Path;
 use crate::app::run::ShownScenario;
-use leaseline::scenario::Scenario;
-use leaseline::sim::id::ProcessId;
-use leaseline::trace::Role;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::trace::Role;
 use std::ops::Range;
 
 /// A tab of the code panel.

@@ -1,9 +1,9 @@
 //! The tools that place something on a lane, which is the line of one process in the timeline.
 
-use leaseline::model::service::FaultEffect;
-use leaseline::scenario::{Fault, Scenario};
-use leaseline::trace::describe::{capitalized, lower_first};
 use leaseline_draw::view::interaction::gesture::TimelineItem;
+use leaseline_engine::model::service::FaultEffect;
+use leaseline_engine::scenario::{Fault, Scenario};
+use leaseline_engine::trace::describe::{capitalized, lower_first};
 
 use crate::app::run::ShownScenario;
 

@@ -7,9 +7,11 @@ use crate::app::edit::client::process_names;
 use crate::app::edit::rename::rename;
 use crate::app::edit::schema::{Field, FieldKind};
 use crate::app::edit::{EditError, not_found};
-use leaseline::scenario::{Document, FirstClient, Scenario, Timestamp, parse_duration, print};
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::capitalized;
+use leaseline_engine::scenario::{
+    Document, FirstClient, Scenario, Timestamp, parse_duration, print,
+};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::capitalized;
 use serde_json::{Map, Value};
 use std::fmt;
 

@@ -3,10 +3,10 @@
 //! The trace gives each record at most one cause. That leaves out two links that a reader expects,
 //! which [`DirectCauses::implicit`] adds.
 
-use leaseline::sim::id::{GrantId, RecordId};
-use leaseline::sim::protocol::{Note, Payload};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::{Record, RecordKind, Trace};
+use leaseline_engine::sim::id::{GrantId, RecordId};
+use leaseline_engine::sim::protocol::{Note, Payload};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::trace::{Record, RecordKind, Trace};
 
 /// The causes and effects of one record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

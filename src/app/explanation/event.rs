@@ -8,16 +8,16 @@
 //! bracket. [`Events::folded`] lists each fold as one row.
 
 use crate::app::describe;
-use leaseline::report::Report;
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::{
+use leaseline_draw::view::{Fold, FoldKind, FoldMatch, Folds};
+use leaseline_engine::report::Report;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::{
     BeliefEnd, MessageName, Note, Payload, RaftMessage, RaftNote, RequestKind,
 };
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::EventFormatter;
-use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
-use leaseline_draw::view::{Fold, FoldKind, FoldMatch, Folds};
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::EventFormatter;
+use leaseline_engine::trace::{Record, RecordKind, RunInfo, Trace};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -387,8 +387,8 @@ mod tests {
     use crate::app::panels::Filter;
     use crate::app::run::Run;
     use crate::app::state::{App, page};
-    use leaseline::scenario::Document;
     use leaseline_draw::view::Folding;
+    use leaseline_engine::scenario::Document;
 
     fn matching_rows(app: &App, filter: &Filter) -> Vec<String> {
         let rows = app.shown().run().events().rows.iter();

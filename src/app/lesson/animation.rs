@@ -3,9 +3,9 @@
 use crate::app::control::interpolate_controls;
 use crate::app::lesson::attack::AttackReel;
 use crate::app::run::ShownScenario;
-use leaseline::scenario::{Control, Scenario};
-use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
+use leaseline_engine::scenario::{Control, Scenario};
+use leaseline_engine::sim::time::Instant;
 use std::rc::Rc;
 
 /// A change that the student watches.

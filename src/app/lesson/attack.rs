@@ -6,11 +6,11 @@
 
 use crate::app::describe::typeset;
 use crate::app::run::ShownScenario;
-use leaseline::analysis::explore::format_count;
-use leaseline::scenario::Scenario;
-use leaseline::sim::protocol::Outcome;
+use leaseline_analysis::explore::format_count;
 use leaseline_course::judge::{Attack, Trial, Volley, describe_schedule};
 use leaseline_draw::Shared;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::protocol::Outcome;
 use std::rc::Rc;
 
 /// The time for which a schedule is shown, in milliseconds. The last one gets twice as long.

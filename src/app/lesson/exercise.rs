@@ -8,15 +8,15 @@ use crate::app::control::sliders;
 use crate::app::edit::Edit;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::run::ShownScenario;
-use leaseline::scenario::{Changes, Control, Scenario, print};
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::describe::capitalized;
-use leaseline::{Run, Verdict};
 use leaseline_draw::view::interaction::control::{ENDLESS, Emphasis, Slider, Target};
 use leaseline_draw::view::interaction::gesture::Precision;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
+use leaseline_engine::scenario::{Changes, Control, Scenario, print};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::trace::describe::capitalized;
+use leaseline_engine::{Run, Verdict};
 use serde_json::{Map, Value, json};
 use std::rc::Rc;
 
@@ -333,9 +333,9 @@ fn run_with(values: &Values, scenario: &Scenario) -> Option<Run> {
 mod tests {
     use super::*;
     use crate::app::state::page;
-    use leaseline::scenario::Document;
     use leaseline_course::gallery::gallery;
     use leaseline_course::judge::verify_lesson;
+    use leaseline_engine::scenario::Document;
 
     #[test]
     fn every_exercise_that_the_form_builds_passes_its_check() {

@@ -3,8 +3,8 @@
 use crate::app::describe::capitalized;
 use crate::app::edit::Path;
 use crate::app::edit::schema::FieldKind;
-use leaseline::scenario::{Scenario, parse_duration, print};
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::{Scenario, parse_duration, print};
+use leaseline_engine::sim::time::Duration;
 use serde_json::Value;
 
 /// A field for one value of the scenario.

@@ -20,14 +20,14 @@ use crate::app::lesson::animation::Animation;
 use crate::app::lesson::attack::AttackFrame;
 use crate::app::lesson::progress::{StepProgress, TaskStatus};
 use crate::app::run::ShownScenario;
-use leaseline::scenario::link::Solution;
-use leaseline::scenario::{
-    AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, TaskAnswer, ViewMode, print,
-};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::pictures::stable_hash;
+use leaseline_engine::scenario::link::Solution;
+use leaseline_engine::scenario::{
+    AnswerStyle, Control, LessonStep, Mark, Scenario, Span, Task, TaskAnswer, ViewMode, print,
+};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::Instant;
 use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;

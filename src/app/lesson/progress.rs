@@ -4,9 +4,9 @@
 //! *attack* runs the attempt under other pauses and faults (*schedules*) to look for harm. A task
 //! either wants the attack to succeed, or wants protection against it.
 
-use leaseline::scenario::link::Attempt;
-use leaseline::scenario::{Changes, Control, LessonStep, Paragraph, Scenario, Span};
-use leaseline::sim::time::Instant;
+use leaseline_engine::scenario::link::Attempt;
+use leaseline_engine::scenario::{Changes, Control, LessonStep, Paragraph, Scenario, Span};
+use leaseline_engine::sim::time::Instant;
 use std::rc::Rc;
 
 /// The state of the current task or question.

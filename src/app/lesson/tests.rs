@@ -9,11 +9,11 @@ use crate::app::lesson::{
 use crate::app::route::Route;
 use crate::app::state::App;
 use crate::ui::lesson::LessonDrawing;
-use leaseline::Verdict;
-use leaseline::scenario::{AnswerStyle, ViewMode, link};
-use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::interaction::control::Emphasis;
 use leaseline_draw::view::{Layout, SceneOptions};
+use leaseline_engine::Verdict;
+use leaseline_engine::scenario::{AnswerStyle, ViewMode, link};
+use leaseline_engine::sim::time::{Duration, Instant};
 
 /// A step number past the end of every lesson, which opens the last step.
 const LAST_STEP: usize = 99;

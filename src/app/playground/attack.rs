@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use leaseline::{Scenario, Verdict};
+use leaseline_engine::{Scenario, Verdict};
 
 use crate::app::describe;
 use crate::app::edit::Edit;

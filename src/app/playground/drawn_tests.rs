@@ -3,17 +3,19 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::sweep::{RunOutcome, Stretch, Sweep};
-use leaseline::model::client::OpKind;
-use leaseline::model::service::System;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{MessageName, Note, Outcome, RequestKind};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::trace::describe::{plain, short_duration};
-use leaseline::trace::history::Operation;
-use leaseline::{Fate, Headline, Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::cause::fault_impact;
+use leaseline_analysis::sweep::{RunOutcome, Stretch, Sweep};
+use leaseline_engine::model::client::OpKind;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::{MessageName, Note, Outcome, RequestKind};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::describe::{plain, short_duration};
+use leaseline_engine::trace::history::Operation;
+use leaseline_engine::{Fate, Headline, Run, Scenario};
 
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
@@ -121,7 +123,7 @@ fn drawn_runs_are_fully_explained() {
             .and_then(|()| check_order_of_edits(&app));
         if let Err(problem) = checks {
             let headline = &app.shown().run().report.headline;
-            panic!("{problem}\n{headline}\n{}", leaseline::scenario::print(app.scenario()));
+            panic!("{problem}\n{headline}\n{}", leaseline_engine::scenario::print(app.scenario()));
         }
     }
     assert_eq!(systems.len(), System::ALL.len());
@@ -136,7 +138,7 @@ fn drawn_runs_do_not_mislead() {
         let run = app.shown().run();
         for layout in leaseline_verify::drawing::layouts(ViewMode::Simple) {
             let defects = leaseline_verify::drawing::defects(run, &Scene::new(run, &layout));
-            let file = || leaseline::scenario::print(app.scenario());
+            let file = || leaseline_engine::scenario::print(app.scenario());
             found.extend(defects.iter().map(|it| format!("at {}: {it}\n{}", layout.width, file())));
         }
     }
@@ -302,7 +304,7 @@ fn check_against_calm_run(app: &App) -> Result<(), String> {
     let calm = calm.explain().unwrap();
 
     if let [only] = &fault_paths(app.scenario())[..] {
-        let effect = run.fault_impact(app.scenario(), only).unwrap().text;
+        let effect = fault_impact(run, app.scenario(), only).unwrap().text;
         let is_same = outcomes(run) == outcomes(&calm);
         let times = |run: &Run| run.writes().iter().map(|it| it.decided_at).collect::<Vec<_>>();
         let says_nothing = effect.contains("changed no");
@@ -449,7 +451,7 @@ fn the_strip_agrees_with_dragging() {
                 ((before + after + 1) as u64) < step_count,
                 "{:?} at {position}: {outcome:?}, not {shown:?}\n{}",
                 sweep.parameter,
-                leaseline::scenario::print(app.scenario())
+                leaseline_engine::scenario::print(app.scenario())
             );
         }
     }

@@ -2,17 +2,17 @@
 
 use std::rc::Rc;
 
-use leaseline::Verdict;
-use leaseline::analysis::sweep::RunOutcome;
-use leaseline::model::service::System;
-use leaseline::scenario::{PauseStart, Scenario, Service, print};
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{MessageName, Outcome, RequestKind};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_analysis::sweep::RunOutcome;
 use leaseline_draw::view::interaction::gesture::{Part, Precision, TimelineItem};
 use leaseline_draw::view::{
     self, Layout, Point, Pointer, PointerTarget, Px, Scene, SceneOptions, Strip, px,
 };
+use leaseline_engine::Verdict;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{PauseStart, Scenario, Service, print};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::{MessageName, Outcome, RequestKind};
+use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_verify::cases;
 use leaseline_verify::reasons::crowded_run;
 
@@ -148,7 +148,8 @@ fn apart_from(target: PointerTarget, scenario: &Scenario) -> Scenario {
         }
         PointerTarget::Item(TimelineItem::Fault(index), _) => drop(rest.faults.remove(index)),
         PointerTarget::Item(TimelineItem::Message(_), _) => {
-            rest.faults.retain(|fault| !matches!(fault, leaseline::scenario::Fault::Delay { .. }));
+            rest.faults
+                .retain(|fault| !matches!(fault, leaseline_engine::scenario::Fault::Delay { .. }));
         }
         _ => {}
     }
@@ -525,7 +526,7 @@ fn the_preview_is_what_a_click_adds_and_no_settings_open() {
 
 #[test]
 fn a_click_on_the_strip_shows_a_run_with_that_outcome() {
-    use leaseline::analysis::sweep::{Edge, Parameter};
+    use leaseline_analysis::sweep::{Edge, Parameter};
 
     let pause = |edge| Parameter::Pause { process: 0, index: 0, edge };
     let parameters = [

@@ -4,9 +4,9 @@
 //! round of messages to a quorum.
 
 use crate::app::run::{Run, ShownScenario};
-use leaseline::sim::protocol::ReadMode;
-use leaseline::trace::describe;
-use leaseline::verdict::Verdict;
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::trace::describe;
+use leaseline_engine::verdict::Verdict;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
 /// A mode in which the scenario is invalid is left out.
@@ -87,7 +87,7 @@ mod tests {
     use crate::app::edit::{Edit, Path, PauseEdit, PauseRef, ValueEdit};
 
     use crate::app::state::{App, page};
-    use leaseline::Duration;
+    use leaseline_engine::Duration;
 
     fn load(text: &str) -> App {
         let mut app = page("paused-holder");

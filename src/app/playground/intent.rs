@@ -3,9 +3,9 @@
 //! The scene's hit test says what is under the pointer. The [`Intent`] adds what the page allows,
 //! and gives the cursor. So the cursor, the highlight and the drag cannot disagree.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::request;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::request;
 
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,

@@ -1,13 +1,13 @@
 //! Snaps the start of a pause to the moments at which it matters most. The window between a check
 //! and the action that it guards is often narrower than a pixel.
 
-use leaseline::scenario::{PauseStart, Scenario, step_names};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::Message;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{MIN_SLANT, Pointer, TimeScale};
+use leaseline_engine::scenario::{PauseStart, Scenario, step_names};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::Message;
 use std::rc::Rc;
 
 use crate::app::edit::{Edit, PAUSE_CLEARANCE, PauseRef};

@@ -5,17 +5,17 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::sweep::{Edge, Parameter, Sweep};
-use leaseline::model::service::FaultEffect;
-use leaseline::run::Extent;
-use leaseline::scenario::Scenario;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_analysis::sweep::{Edge, Parameter, Sweep};
 use leaseline_draw::Shared;
 use leaseline_draw::view::Stroke;
 use leaseline_draw::view::interaction::control::{Slider, Target};
 use leaseline_draw::view::interaction::gesture::{Grip, Part, TimelineItem, default_tick};
 use leaseline_draw::view::interaction::strip;
+use leaseline_engine::model::service::FaultEffect;
+use leaseline_engine::run::Extent;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::document::OpenDocument;
 use crate::app::edit::tool::Tool;

@@ -1,13 +1,13 @@
 //! The things that follow a pointer, and the edit that each position makes.
 
-use leaseline::scenario::PauseStart;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::interaction::control::Knob;
 use leaseline_draw::view::interaction::gesture::{Change, Grip, Part, Precision, TimelineItem};
 use leaseline_draw::view::{
     Point, Pointer, Px, Scene, Strip, Stroke, TimeScale, px, snap, tick_for_range,
 };
+use leaseline_engine::scenario::PauseStart;
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 use std::rc::Rc;
 
 use crate::app::command::Command;

@@ -5,13 +5,13 @@
 
 use crate::app::describe;
 use crate::app::run::ShownScenario;
-use leaseline::analysis::guarantee::{Access, Guarantee, Pattern};
-use leaseline::model::client::Behavior;
-use leaseline::sim::id::RecordId;
-use leaseline::sim::protocol::{LeaseSettings, Outcome};
-use leaseline::sim::time::Instant;
-use leaseline::trace::history::{Operation, PauseSpan};
-use leaseline::verdict::Verdict;
+use leaseline_analysis::guarantee::{Access, Guarantee, Pattern};
+use leaseline_engine::model::client::Behavior;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::protocol::{LeaseSettings, Outcome};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::history::{Operation, PauseSpan};
+use leaseline_engine::verdict::Verdict;
 
 /// A best practice and the scenario's result for it.
 #[derive(Clone, Debug, PartialEq, Eq)]

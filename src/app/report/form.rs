@@ -5,14 +5,14 @@
 //! into a scenario, and [`DesignForm::describing`] goes the other way.
 
 use crate::app::describe::{parse_duration_input, with_decimal_point};
-use leaseline::model::service::System;
-use leaseline::scenario::{
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{
     Check, Library, Node, Preset, PresetSetting, Scenario, Service, default_nodes,
 };
-use leaseline::sim::protocol::{LeaseOverrides, OnLoss, Ttl};
-use leaseline::sim::setting::{Keyword as _, SettingType as _, SettingValue};
-use leaseline::sim::time::Duration;
-use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::sim::protocol::{LeaseOverrides, OnLoss, Ttl};
+use leaseline_engine::sim::setting::{Keyword as _, SettingType as _, SettingValue};
+use leaseline_engine::sim::time::Duration;
 use std::collections::BTreeMap;
 
 /// The answer to "What do you lock with?".

@@ -4,11 +4,11 @@
 //! writes by then.
 
 use crate::app::run::ShownScenario;
-use leaseline::run::Extent;
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe;
 use leaseline_draw::view::last_event;
+use leaseline_engine::run::Extent;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe;
 use std::rc::Rc;
 
 /// A run that ended too early.
@@ -57,10 +57,10 @@ mod tests {
     use crate::app::edit::{Edit, Path, PauseEdit, PauseRef, ValueEdit};
     use crate::app::route::Route;
     use crate::app::state::App;
-    use leaseline::scenario::Document;
-    use leaseline::sim::protocol::Ttl;
-    use leaseline::sim::time::Duration;
     use leaseline_course::gallery::gallery;
+    use leaseline_engine::scenario::Document;
+    use leaseline_engine::sim::protocol::Ttl;
+    use leaseline_engine::sim::time::Duration;
 
     fn page(scenario: &str, variant: Option<&str>) -> App {
         App::new(&Route {

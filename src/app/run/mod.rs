@@ -6,23 +6,23 @@ mod tests;
 
 use crate::app::explanation::event::Events;
 use crate::app::run::cut_off::CutOff;
-use leaseline::Event;
-use leaseline::Warning;
-use leaseline::run::Plan;
-use leaseline::scenario::{Errors, Scenario};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{RequestKind, Ttl};
-use leaseline::sim::time::Instant;
+use leaseline_analysis::cause::with_causes;
 use leaseline_draw::Shared;
 use leaseline_draw::view;
+use leaseline_engine::run::Plan;
+use leaseline_engine::scenario::{Errors, Scenario};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{RequestKind, Ttl};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::{Event, Warning};
 use std::cell::OnceCell;
 use std::ops::Deref;
 use std::rc::Rc;
 
-/// A [`leaseline::Run`] with lazily computed views of it.
+/// A [`leaseline_engine::Run`] with lazily computed views of it.
 #[derive(Debug)]
 pub(crate) struct Run {
-    inner: leaseline::Run,
+    inner: leaseline_engine::Run,
     events: OnceCell<Events>,
     /// `events` with repeated requests folded.
     folded: OnceCell<Events>,
@@ -41,8 +41,8 @@ pub(crate) struct ShownScenario {
     cut_off: OnceCell<Option<CutOff>>,
 }
 
-impl From<leaseline::Run> for Run {
-    fn from(mut inner: leaseline::Run) -> Self {
+impl From<leaseline_engine::Run> for Run {
+    fn from(mut inner: leaseline_engine::Run) -> Self {
         // WebAssembly never returns memory, and an edit keeps several runs alive at once.
         inner.trace.records.shrink_to_fit();
         inner.report.history.messages.shrink_to_fit();
@@ -57,7 +57,7 @@ impl From<leaseline::Run> for Run {
 }
 
 impl Deref for Run {
-    type Target = leaseline::Run;
+    type Target = leaseline_engine::Run;
 
     fn deref(&self) -> &Self::Target {
         &self.inner
@@ -78,7 +78,7 @@ impl Run {
 
     /// Returns the events that tell the run.
     pub(crate) fn story(&self) -> &[Event] {
-        self.story.get_or_init(|| leaseline::Run::story(self))
+        self.story.get_or_init(|| leaseline_engine::Run::story(self))
     }
 
     /// Returns `true` if the run has long idle periods.
@@ -96,7 +96,8 @@ impl Run {
 impl ShownScenario {
     /// Compiles a scenario without running it.
     pub(crate) fn new(scenario: Rc<Scenario>) -> Result<Self, Errors> {
-        let leaseline::run::Compiled { plan, warnings, .. } = leaseline::run::compile(&scenario)?;
+        let leaseline_engine::run::Compiled { plan, warnings, .. } =
+            leaseline_engine::run::compile(&scenario)?;
         Ok(Self::from_plan(scenario, plan, warnings))
     }
 
@@ -121,7 +122,7 @@ impl ShownScenario {
         self.run.get_or_init(|| {
             let mut run = self.plan.clone().run();
             run.warnings.clone_from(&self.warnings);
-            Shared::new(run.with_causes(&self.scenario).into())
+            Shared::new(with_causes(run, &self.scenario).into())
         })
     }
 

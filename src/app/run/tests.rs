@@ -5,10 +5,10 @@
 //! thinks that it holds the lock, which can outlast its grant.
 
 use crate::app::run::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{ClientStatus, Grant, Operation};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::history::{ClientStatus, Grant, Operation};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
 use proptest::test_runner::TestCaseResult;

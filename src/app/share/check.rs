@@ -4,10 +4,11 @@
 //! user's *needs* (limits on availability, such as the failover time), and a protected design.
 
 use crate::app::document::version::Version;
-use leaseline::run::write_outcome;
-use leaseline::scenario::json::pretty_print;
-use leaseline::scenario::{Errors, Protection, print};
-use leaseline::sim::sort::SortCompact as _;
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::run::write_outcome;
+use leaseline_engine::scenario::json::pretty_print;
+use leaseline_engine::scenario::{Errors, Protection, print};
+use leaseline_engine::sim::sort::SortCompact as _;
 use serde_json::{Value, json};
 
 impl Version {
@@ -89,10 +90,10 @@ mod tests {
     use crate::app::document::version::Version;
     use crate::app::report::DesignForm;
     use crate::app::state::page;
-    use leaseline::scenario::Document;
-    use leaseline::sim::time::Duration;
     use leaseline_design::availability::AvailabilityMetric;
     use leaseline_design::questionnaire::Work;
+    use leaseline_engine::scenario::Document;
+    use leaseline_engine::sim::time::Duration;
     use serde_json::json;
     use std::rc::Rc;
 

@@ -3,9 +3,9 @@
 use crate::app::document::version::Version;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::share::check::slug;
-use leaseline::scenario::{Document, Errors, FigureOptions, ViewMode, print};
 use leaseline_draw::figure::{EXTENSION, FigureFile};
 use leaseline_draw::pictures::stable_hash;
+use leaseline_engine::scenario::{Document, Errors, FigureOptions, ViewMode, print};
 
 impl Version {
     /// Returns the scenario as a figure, with the options of the figure that was opened, if any.
@@ -65,10 +65,10 @@ mod tests {
     use crate::app::edit::Edit;
     use crate::app::route::{Route, Ui};
     use crate::app::state::{App, page};
-    use leaseline::scenario::link;
-    use leaseline::sim::protocol::Ttl;
-    use leaseline::sim::time::Duration;
     use leaseline_draw::figure::FigureSource;
+    use leaseline_engine::scenario::link;
+    use leaseline_engine::sim::protocol::Ttl;
+    use leaseline_engine::sim::time::Duration;
 
     const NAME: &str = "week 3.leaseline.svg";
 

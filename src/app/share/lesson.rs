@@ -3,9 +3,9 @@
 use crate::app::document::version::Source;
 use crate::app::lesson::LessonPosition;
 use crate::app::share::snippet::LinkTarget;
-use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Lesson, LessonStep};
 use leaseline_course::judge::{WorkBudget, requires_progress};
+use leaseline_engine::scenario::link::{self, LinkError};
+use leaseline_engine::scenario::{Document, Lesson, LessonStep};
 use serde_json::Value;
 
 impl Source {

@@ -5,9 +5,9 @@
 
 use crate::app::document::version::{Source, Version};
 use crate::app::share::snippet::LinkTarget;
-use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Errors};
 use leaseline_course::gallery::gallery;
+use leaseline_engine::scenario::link::{self, LinkError};
+use leaseline_engine::scenario::{Document, Errors};
 use std::rc::Rc;
 
 impl Version {
@@ -74,7 +74,7 @@ mod tests {
     use crate::app::edit::Edit;
     use crate::app::route::Route;
     use crate::app::state::{App, page};
-    use leaseline::sim::protocol::Ttl;
+    use leaseline_engine::sim::protocol::Ttl;
 
     fn open(link: &str) -> App {
         App::new(&Route {

@@ -2,8 +2,8 @@
 
 use crate::app::route::{Settings, Theme, Ui};
 use crate::app::share::snippet::Method;
-use leaseline::scenario::{FigureOptions, PictureTheme};
-use leaseline::sim::setting::keyword_enums;
+use leaseline_engine::scenario::{FigureOptions, PictureTheme};
+use leaseline_engine::sim::setting::keyword_enums;
 use serde::{Deserialize, Serialize};
 
 keyword_enums! {

@@ -3,9 +3,9 @@
 
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{NO_PLAYGROUND_QUERY, Settings, Theme, Ui};
-use leaseline::Run;
-use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
+use leaseline_engine::Run;
+use leaseline_engine::sim::setting::keyword_enums;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::net::IpAddr;
 

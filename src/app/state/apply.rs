@@ -18,11 +18,11 @@ use crate::app::playground::strip::edited_parameter;
 use crate::app::run::Run;
 use crate::app::state::App;
 use crate::app::viewport::Viewport;
-use leaseline::analysis::sweep::{Edge, Parameter};
-use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_analysis::sweep::{Edge, Parameter};
 use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::figure::{FigureSource, is_svg};
 use leaseline_draw::view::Folding;
+use leaseline_engine::scenario::{self, Document, Errors, Scenario};
 use std::rc::Rc;
 
 impl App {

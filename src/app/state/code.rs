@@ -3,7 +3,7 @@
 use crate::app::code::{LineNote, RuleLine, Spot, line_notes, rule_lines};
 use crate::app::edit::tab::Tab;
 use crate::app::state::App;
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::time::Instant;
 
 impl App {
     /// Returns the selected tab, if the panel is open. A lesson has no panel.

@@ -8,8 +8,8 @@ use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
 use crate::app::place::Place;
 use crate::app::route::Route;
 use crate::app::state::App;
-use leaseline::scenario::Scenario;
-use leaseline::sim::setting::Keyword as _;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::setting::Keyword as _;
 
 impl App {
     /// Captures the state on display, including the edit in progress.
@@ -214,7 +214,7 @@ mod tests {
     use super::*;
     use crate::app::edit::{PauseEdit, PauseRef};
     use crate::app::state::page;
-    use leaseline::sim::time::Duration;
+    use leaseline_engine::sim::time::Duration;
 
     fn pause_for(seconds: u64) -> Edit {
         let edit = PauseEdit::Duration(Duration::from_seconds(seconds));

@@ -10,8 +10,8 @@ use crate::app::document::version::{Source, Version};
 use crate::app::lesson::LessonCommand;
 use crate::app::panels::Card;
 use crate::app::state::App;
-use leaseline::scenario::Document;
 use leaseline_course::judge::parse_submissions;
+use leaseline_engine::scenario::Document;
 use serde_json::Value;
 use std::rc::Rc;
 

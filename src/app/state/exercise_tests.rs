@@ -8,10 +8,10 @@ use crate::app::lesson::{LESSONS, LessonCommand, LessonPosition, TaskCommand, pl
 use crate::app::route::Route;
 use crate::app::share::snippet::{LinkTarget, solution_url};
 use crate::app::state::App;
-use leaseline::scenario::link::{Attempt, Solution, encode_solution};
-use leaseline::scenario::{Changes, Control, Document, Lesson, LessonStep, Scenario, Task};
 use leaseline_course::gallery::course;
 use leaseline_course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
+use leaseline_engine::scenario::link::{Attempt, Solution, encode_solution};
+use leaseline_engine::scenario::{Changes, Control, Document, Lesson, LessonStep, Scenario, Task};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -113,7 +113,7 @@ fn file_name_is_not_mistaken_for_the_student() {
 #[test]
 fn removed_client_is_reported_as_removed() {
     let app = try_exercise(&guide_example(FIRST_EXAMPLE));
-    let mut json = leaseline::scenario::print(app.scenario());
+    let mut json = leaseline_engine::scenario::print(app.scenario());
     json["clients"].as_array_mut().unwrap().pop();
     let scenario = Document::from_value(json).unwrap().scenario;
     let grade = grade(&app, &single_attempt(scenario));

@@ -35,10 +35,10 @@ use crate::app::route::{FigureControls, Route, Settings};
 use crate::app::run::ShownScenario;
 use crate::app::state::exercise::SavedEditor;
 use crate::app::viewport::Viewport;
-use leaseline::scenario::Scenario;
 use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::Placement;
 use leaseline_draw::Shared;
+use leaseline_engine::scenario::Scenario;
 use std::rc::Rc;
 
 pub(crate) use draft::Navigation;

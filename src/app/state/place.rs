@@ -7,11 +7,11 @@
 
 use std::rc::Rc;
 
-use leaseline::model::client::OpKind;
-use leaseline::scenario::{self, Scenario};
-use leaseline::sim::time::Duration;
 use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_design::availability::AvailabilityMetric;
+use leaseline_engine::model::client::OpKind;
+use leaseline_engine::scenario::{self, Scenario};
+use leaseline_engine::sim::time::Duration;
 
 use crate::app::command::Command;
 use crate::app::document::OpenDocument;
@@ -227,5 +227,5 @@ fn with_schedule_of(mut design: Scenario, old: &Scenario) -> Scenario {
     for (client, old_client) in scheduled.clients.iter_mut().zip(&old.clients) {
         client.pauses.clone_from(&old_client.pauses);
     }
-    if leaseline::run::compile(&scheduled).is_ok() { scheduled } else { design }
+    if leaseline_engine::run::compile(&scheduled).is_ok() { scheduled } else { design }
 }

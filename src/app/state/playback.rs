@@ -6,8 +6,8 @@
 use crate::app::direction::Direction;
 use crate::app::playback::Playback;
 use crate::app::state::App;
-use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::Story;
+use leaseline_engine::sim::time::{Instant, TimeRange};
 use std::rc::Rc;
 
 impl App {

@@ -15,13 +15,13 @@ use crate::app::place::Place;
 use crate::app::report::DesignForm;
 use crate::app::route::Route;
 use crate::app::state::{App, page};
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
 use leaseline_draw::view::Layout;
 use leaseline_draw::view::Scene;
 use leaseline_draw::view::Stroke;
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::time::Instant;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 

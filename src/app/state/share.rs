@@ -11,10 +11,10 @@ use crate::app::share::options::{Contents, FigureChoices, ShareTab};
 use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Method, Snippet, height_for};
 use crate::app::share::standalone::StandaloneFile;
 use crate::app::state::App;
-use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Errors, ViewMode};
 use leaseline_draw::Placement;
 use leaseline_draw::figure::FigureFile;
+use leaseline_engine::scenario::link::{self, LinkError};
+use leaseline_engine::scenario::{Document, Errors, ViewMode};
 use std::rc::Rc;
 
 impl App {

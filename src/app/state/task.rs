@@ -24,11 +24,11 @@ use crate::app::lesson::progress::TaskStatus;
 use crate::app::lesson::{OpenLesson, TaskCommand};
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
-use leaseline::Verdict;
-use leaseline::scenario::{Control, Errors, Scenario, Span, Task, print};
-use leaseline::sim::time::Instant;
 use leaseline_course::judge::{self, Attack, UnmetGoal, Volley};
 use leaseline_draw::Shared;
+use leaseline_engine::Verdict;
+use leaseline_engine::scenario::{Control, Errors, Scenario, Span, Task, print};
+use leaseline_engine::sim::time::Instant;
 use leaseline_worker::DesignState;
 use std::rc::Rc;
 

@@ -11,11 +11,12 @@ use crate::app::lesson::progress::TaskStatus;
 use crate::app::lesson::{LessonCommand, OpenLesson, TaskCommand};
 use crate::app::route::Route;
 use crate::app::state::App;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Rating, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
 use leaseline_course::gallery::gallery_entry;
 use leaseline_course::judge::describe_schedule;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::{Rating, Scenario, Verdict};
 use leaseline_worker::DesignState;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -35,7 +36,7 @@ fn open(steps: Value) -> App {
         ]
     });
     file["lesson"]["steps"] = steps;
-    leaseline::Document::from_value(file.clone()).expect("the lesson is valid");
+    leaseline_engine::Document::from_value(file.clone()).expect("the lesson is valid");
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(file.to_string()));
     navigate(&mut app, LessonCommand::START_OWN);
@@ -81,8 +82,8 @@ const SURVIVED_IN_SEARCH: u64 = 2000;
 
 fn search_finished(rating: Rating) -> TaskCommand {
     let json = r#"{ "leaseline": 1, "clients": [{ "name": "A" }] }"#;
-    let scenario = leaseline::Document::parse(json).unwrap().scenario;
-    let mut conclusion = scenario.explore(leaseline::Options::default()).unwrap();
+    let scenario = leaseline_engine::Document::parse(json).unwrap().scenario;
+    let mut conclusion = scenario.explore(leaseline_analysis::explore::Options::default()).unwrap();
     conclusion.rating = rating;
     conclusion.coverage.schedules = SURVIVED_IN_SEARCH;
     let state = DesignState { conclusion, is_searched: true, is_done: false };

@@ -4,8 +4,8 @@ use crate::app::command::{Command, ExerciseCommand};
 use crate::app::document::draft::Draft;
 use crate::app::document::version::Version;
 use crate::app::state::App;
-use leaseline::Run;
-use leaseline::trace::describe::short_duration;
+use leaseline_engine::Run;
+use leaseline_engine::trace::describe::short_duration;
 
 /// A change to the list of the user's scenarios.
 #[derive(Debug)]
@@ -73,9 +73,9 @@ mod tests {
     use crate::app::place::Place;
     use crate::app::route::Route;
     use crate::app::state::page;
-    use leaseline::sim::protocol::Ttl;
-    use leaseline::sim::time::Duration;
     use leaseline_course::gallery::DEFAULT_SCENARIO;
+    use leaseline_engine::sim::protocol::Ttl;
+    use leaseline_engine::sim::time::Duration;
 
     fn set_ttl(seconds: u64) -> Command {
         Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(seconds))))

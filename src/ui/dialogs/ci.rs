@@ -8,10 +8,10 @@ use crate::app::state::App;
 use crate::ui::dialogs::blocked_download_notice;
 use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
-use leaseline::Rating;
-use leaseline::scenario::{AvailabilityLimits, Errors};
-use leaseline::trace::describe::short_duration;
 use leaseline_design::availability::AvailabilityMetric;
+use leaseline_engine::Rating;
+use leaseline_engine::scenario::{AvailabilityLimits, Errors};
+use leaseline_engine::trace::describe::short_duration;
 use yew::prelude::*;
 
 /// The repository URL from `Cargo.toml`. May be empty.

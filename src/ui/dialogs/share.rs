@@ -7,16 +7,15 @@ use crate::app::panels::PanelState;
 use crate::app::share::options::{Contents, ShareOptions, ShareTab};
 use crate::app::share::snippet::{Method, SITE_FOLDER, is_loopback, script_tag};
 use crate::app::state::App;
-use crate::ui::dialogs::blocked_download_notice;
 use crate::ui::dialogs::copy::CopyField;
-use crate::ui::dialogs::figure;
 use crate::ui::dialogs::ready::WhenReady;
+use crate::ui::dialogs::{blocked_download_notice, figure};
 use crate::ui::widgets::{Choice, RELOAD_ADVICE, TabButton, dialog, keyword_menu, menu, tab_list};
 use crate::web;
-use leaseline::scenario::LessonStep;
-use leaseline::scenario::link::{LONG_LINK_LEN, LinkError};
-use leaseline::sim::setting::Keyword as _;
-use leaseline::trace::describe::capitalized;
+use leaseline_engine::scenario::LessonStep;
+use leaseline_engine::scenario::link::{LONG_LINK_LEN, LinkError};
+use leaseline_engine::sim::setting::Keyword as _;
+use leaseline_engine::trace::describe::capitalized;
 use yew::prelude::*;
 
 /// What every part of the dialog needs.

@@ -5,8 +5,8 @@ use crate::app::describe;
 use crate::app::panels::Filter;
 use crate::app::run::Run;
 use crate::ui::widgets::show_record;
-use leaseline::{Instant, RecordId};
 use leaseline_draw::Shared;
+use leaseline_engine::{Instant, RecordId};
 use yew::prelude::*;
 
 /// The maximum number of events to render.

@@ -9,13 +9,13 @@ use crate::app::run::{Run, ShownScenario};
 use crate::ui::lesson::figure::switches;
 use crate::ui::lesson::targets::AnswerTarget;
 use crate::ui::widgets::Switch;
-use leaseline::scenario::{Control, LessonStep, Mark, ViewMode};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptions};
+use leaseline_engine::scenario::{Control, LessonStep, Mark, ViewMode};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::RunInfo;
 
 /// The name by which a lesson refers to the lock service, whatever its nodes are called.
 const SERVICE_NAME: &str = "service";

@@ -13,11 +13,11 @@ use crate::ui::widgets::{
     Announcer, Switch, SwitchButton, caption, option_switch, play_button, rating_icon,
     verdict_glyph,
 };
-use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
-use leaseline::scenario::{AnswerStyle, Control};
-use leaseline::{Rating, Verdict};
+use leaseline_analysis::sweep::{OutcomeClass, RunOutcome};
 use leaseline_draw::render::{KEY_HINT, summary};
 use leaseline_draw::view::Summary;
+use leaseline_engine::scenario::{AnswerStyle, Control};
+use leaseline_engine::{Rating, Verdict};
 use yew::prelude::*;
 
 /// Renders the card around `timeline`. A step with a recap has no drawing.

@@ -4,10 +4,10 @@
 //! else all beliefs or all tokens.
 
 use crate::ui::lesson::drawing::find_process;
-use leaseline::scenario::Mark;
-use leaseline::trace::RunInfo;
 use leaseline_draw::view::interaction::gesture::TimelineItem;
 use leaseline_draw::view::{Area, Point, Px, Scene, Span, Subject, px};
+use leaseline_engine::scenario::Mark;
+use leaseline_engine::trace::RunInfo;
 use yew::prelude::*;
 
 /// How far the strip of a process's lane extends to each side of its line.

@@ -6,10 +6,10 @@ use crate::app::command::Command;
 use crate::app::run::Run;
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::lesson::marks::highlight;
-use leaseline::scenario::Mark;
-use leaseline::trace::describe;
 use leaseline_draw::render::plain;
 use leaseline_draw::view::{Point, Px, Scene, Shape, px};
+use leaseline_engine::scenario::Mark;
+use leaseline_engine::trace::describe;
 use yew::prelude::*;
 
 /// How far after the end of the visible run the question mark sits.

@@ -9,7 +9,7 @@ use crate::app::lesson::{OpenLesson, TaskCommand, marks_in, plain_text};
 use crate::ui::lesson::press::press;
 use crate::ui::lesson::text::highlight_handler;
 use crate::ui::widgets::{Icon, icon};
-use leaseline::scenario::{AnswerStyle, Mark, TaskAnswer};
+use leaseline_engine::scenario::{AnswerStyle, Mark, TaskAnswer};
 use yew::prelude::*;
 
 /// Renders the answer buttons, unless the question is answered with a lane or a switch.

@@ -11,12 +11,12 @@ use crate::app::run::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
 use crate::ui::lesson::menu::titles;
 use crate::ui::widgets::click;
-use leaseline::scenario::{Recap, Scenario};
-use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
+use leaseline_engine::scenario::{Recap, Scenario};
+use leaseline_engine::sim::time::Instant;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -10,7 +10,7 @@ use crate::app::state::App;
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::widgets::{Icon, icon};
 use crate::web;
-use leaseline::scenario::link::{Solution, encode_solution};
+use leaseline_engine::scenario::link::{Solution, encode_solution};
 use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;

@@ -14,11 +14,11 @@ use crate::ui::lesson::question::correctness_class;
 use crate::ui::screen::ScreenPoint;
 use crate::ui::widgets::click;
 use crate::web;
-use leaseline::scenario::TaskAnswer;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::Instant;
-use leaseline::trace::RunInfo;
 use leaseline_draw::view::{Point, Px, Scene, Span, px};
+use leaseline_engine::scenario::TaskAnswer;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::RunInfo;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 

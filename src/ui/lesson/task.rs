@@ -18,8 +18,8 @@ use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
 use crate::ui::widgets::{Choice, STATUS_ID, TimeField, input_text, menu, time_field};
 use crate::web;
-use leaseline::scenario::{Paragraph, Span, Task};
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::{Paragraph, Span, Task};
+use leaseline_engine::sim::time::Duration;
 use std::iter;
 use yew::prelude::*;
 

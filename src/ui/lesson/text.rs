@@ -7,7 +7,7 @@ use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::lesson::{LessonCommand, OpenLesson, marks_in};
 use crate::ui::lesson::recap::recap;
-use leaseline::scenario::{Mark, Paragraph, Span};
+use leaseline_engine::scenario::{Mark, Paragraph, Span};
 use yew::prelude::*;
 
 /// The id of the element that holds the step's text and receives focus on each step.

@@ -7,9 +7,9 @@ use crate::app::place::Place;
 use crate::app::playground::attack::attack;
 use crate::ui::navigation::follow;
 use crate::web;
-use leaseline::analysis::explore::TestedAssumption;
-use leaseline::{Rating, Scenario};
+use leaseline_analysis::explore::TestedAssumption;
 use leaseline_draw::Shared;
+use leaseline_engine::{Rating, Scenario};
 use leaseline_worker::DesignState;
 use yew::prelude::*;
 

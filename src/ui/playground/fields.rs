@@ -6,7 +6,7 @@ use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::panels::FieldError;
 use crate::app::state::App;
 use crate::ui::widgets::{focused_text, input_text, restore_on_blur};
-use leaseline::sim::time::Duration;
+use leaseline_engine::sim::time::Duration;
 use serde_json::Value;
 use yew::prelude::*;
 

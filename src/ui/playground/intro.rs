@@ -17,8 +17,8 @@ use crate::ui::navigation::follow;
 use crate::ui::widgets::{
     Announcer, Choice, Icon, caption, click, compact_menu, icon, rating_icon,
 };
-use leaseline::{Rating, Verdict};
 use leaseline_draw::part::part;
+use leaseline_engine::{Rating, Verdict};
 use yew::prelude::*;
 
 /// The variant menu's value for the base scenario. Variant names are never empty.

@@ -4,13 +4,13 @@ use crate::app::command::Command;
 use crate::app::edit::selection::Selection;
 use crate::app::state::App;
 use crate::ui::widgets::click;
-use leaseline::report::Cells;
-use leaseline::table::{Length, Line, Row};
-use leaseline::trace::describe::{sentence_case, typeset};
-use leaseline::{Instant, RecordId};
 use leaseline_draw::part::part;
 use leaseline_draw::render::sign_icon;
 use leaseline_draw::view::{Appearance, Sign};
+use leaseline_engine::report::Cells;
+use leaseline_engine::table::{Length, Line, Row};
+use leaseline_engine::trace::describe::{sentence_case, typeset};
+use leaseline_engine::{Instant, RecordId};
 use yew::prelude::*;
 
 /// Everything that a row shows. During a drag, most rows stay the same and are not rendered again.

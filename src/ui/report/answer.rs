@@ -13,13 +13,13 @@ use crate::ui::explorer::Reports;
 use crate::ui::timeline::{use_scaled_width, use_width};
 use crate::ui::widgets::{RELOAD_ADVICE, click, rating_icon, with_code};
 use crate::web;
-use leaseline::Rating;
-use leaseline::analysis::explore::TestedAssumption;
-use leaseline::scenario::Scenario;
+use leaseline_analysis::explore::TestedAssumption;
 use leaseline_design::assessment::{Card, DesignReport, Question};
 use leaseline_draw::Shared;
 use leaseline_draw::render::{self, TimelineProps, timeline};
 use leaseline_draw::view::{Layout, Scene};
+use leaseline_engine::Rating;
+use leaseline_engine::scenario::Scenario;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -12,9 +12,9 @@ use crate::app::edit::Edit;
 use crate::app::state::App;
 use crate::ui::explorer::ShownReport;
 use crate::ui::widgets::{TimeField, click, time_field, with_code};
-use leaseline::sim::time::Duration;
 use leaseline_design::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
 use leaseline_draw::Shared;
+use leaseline_engine::sim::time::Duration;
 use std::rc::Rc;
 use yew::prelude::*;
 

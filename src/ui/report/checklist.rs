@@ -6,9 +6,9 @@ use crate::app::describe;
 use crate::app::report::checklist::Advice;
 use crate::app::run::ShownScenario;
 use crate::ui::widgets::{rating_icon, show_record};
-use leaseline::Rating;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_engine::Rating;
 use yew::prelude::*;
 
 /// Renders the checklist, with links to the events in the playground that support it.

@@ -2,7 +2,7 @@
 
 use crate::ui::dialogs::copy;
 use crate::web;
-use leaseline::scenario::CodeBlock;
+use leaseline_engine::scenario::CodeBlock;
 use yew::prelude::*;
 
 /// Renders the code for a change in a closed section, if there is any.

@@ -10,9 +10,9 @@ use crate::app::describe;
 use crate::app::edit::Edit;
 use crate::app::state::App;
 use crate::ui::widgets::{rating_icon, with_code};
-use leaseline::Rating;
 use leaseline_design::assessment::{DesignReport, Fix, FixGroup, FixList};
 use leaseline_design::remedy::READ_FIRST_ID;
+use leaseline_engine::Rating;
 use yew::prelude::*;
 
 /// Renders the two lists of fixes, and one line for the changes that are not enough.

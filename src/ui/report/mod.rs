@@ -20,9 +20,9 @@ use crate::ui::context::PageContext;
 use crate::ui::explorer::ShownReport;
 use crate::ui::widgets::with_code;
 use crate::web;
-use leaseline::Rating;
 use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
+use leaseline_engine::Rating;
 use yew::prelude::*;
 
 pub(super) use actions::{actions, markdown_dialog};

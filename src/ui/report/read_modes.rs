@@ -9,11 +9,11 @@ use crate::app::playground::group::{
 };
 use crate::app::run::{Run, ShownScenario};
 use crate::ui::widgets::{click, verdict_glyph};
-use leaseline::model::service::systems_using;
-use leaseline::scenario::Group;
-use leaseline::sim::protocol::ReadMode;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_engine::model::service::systems_using;
+use leaseline_engine::scenario::Group;
+use leaseline_engine::sim::protocol::ReadMode;
 use yew::prelude::*;
 
 /// Renders this schedule's outcome under each read mode.

@@ -9,7 +9,7 @@ use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 use gloo_render::request_animation_frame;
 use gloo_timers::callback::Timeout;
-use leaseline::sim::time::Duration;
+use leaseline_engine::sim::time::Duration;
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::prelude::*;

@@ -11,7 +11,7 @@ use crate::app::state::App;
 use crate::ui::dialogs::problem_item;
 use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::click;
-use leaseline::scenario::{Document, LessonStep};
+use leaseline_engine::scenario::{Document, LessonStep};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use yew::prelude::*;
 

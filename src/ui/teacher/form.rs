@@ -6,8 +6,8 @@ use crate::app::lesson::exercise::{ExerciseForm, Goal, Setting};
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::widgets::{close_dialog, dialog, input_text};
-use leaseline::trace::describe::capitalized;
 use leaseline_draw::Shared;
+use leaseline_engine::trace::describe::capitalized;
 use std::collections::BTreeSet;
 use yew::prelude::*;
 
@@ -50,7 +50,7 @@ fn Form(Props { shown, dispatch }: &Props) -> Html {
         dispatch.reform(move |_: MouseEvent| create.clone())
     });
 
-    let mut draft = leaseline::scenario::print(&shown.scenario);
+    let mut draft = leaseline_engine::scenario::print(&shown.scenario);
     draft["lesson"] = serde_json::json!({ "steps": [{ "say": "What happens here?" }] });
     let text_dispatch = dispatch.clone();
     let write_as_text = move |_| {

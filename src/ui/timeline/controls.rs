@@ -7,9 +7,9 @@ use super::StageProps;
 use crate::app::command::Command;
 use crate::app::control;
 use crate::ui::widgets::{Switch, option_switch};
-use leaseline::scenario::Control;
 use leaseline_draw::view::interaction::control::{Emphasis, Slider};
 use leaseline_draw::view::{Area, Scene, SwitchSlot, px};
+use leaseline_engine::scenario::Control;
 use yew::prelude::*;
 
 /// The controls of a lesson's task, or those of the playground.

@@ -4,11 +4,11 @@
 //! module reads back. `data-grip` names the part of an item that an element drags.
 
 use crate::web;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::kernel::Label;
-use leaseline::sim::protocol::MessageName;
 use leaseline_draw::view::interaction::gesture::{Part, TimelineItem};
 use leaseline_draw::view::{PointerTarget, Scene};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::kernel::Label;
+use leaseline_engine::sim::protocol::MessageName;
 use std::str::FromStr;
 use web_sys::Element;
 

@@ -14,8 +14,8 @@ use crate::ui::timeline::element::{FocusedHandle, handle_of, lane_line, lane_nam
 use crate::ui::timeline::keys::{Key, item_key, knob_key, playhead_key, timeline_key};
 use crate::ui::timeline::pointer::StageState;
 use crate::web;
-use leaseline::sim::id::ProcessId;
 use leaseline_draw::view::{Folding, Stroke, snap};
+use leaseline_engine::sim::id::ProcessId;
 use web_sys::Element;
 use yew::prelude::*;
 

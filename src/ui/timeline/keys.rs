@@ -8,9 +8,9 @@ use crate::app::command::Command;
 use crate::app::direction::Direction;
 use crate::ui::widgets::{PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT};
 use crate::web;
-use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::interaction::control::{Knob, Slider};
 use leaseline_draw::view::interaction::gesture::{Change, Grip, Part, Precision};
+use leaseline_engine::sim::time::{Duration, Instant};
 use yew::prelude::KeyboardEvent;
 
 /// The number of steps by which a knob moves with Shift, Page Up or Page Down.
@@ -131,8 +131,8 @@ impl Key {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::sim::id::ProcessId;
     use leaseline_draw::view::interaction::gesture::TimelineItem;
+    use leaseline_engine::sim::id::ProcessId;
     use std::ops::Range;
 
     const fn at(millis: u64) -> Instant {

@@ -18,11 +18,11 @@ use crate::ui::timeline::touch::blocks_scrolling;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 
-use leaseline::analysis::sweep::Parameter;
-use leaseline::sim::time::{Instant, TimeRange};
+use leaseline_analysis::sweep::Parameter;
 use leaseline_draw::view::interaction::control::Knob;
 use leaseline_draw::view::interaction::gesture::Precision;
 use leaseline_draw::view::{Point, Pointer, PointerTarget, Scene};
+use leaseline_engine::sim::time::{Instant, TimeRange};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;

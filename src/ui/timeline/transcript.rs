@@ -4,13 +4,13 @@ use super::StageProps;
 use crate::app::describe::{self, contents, typeset};
 use crate::app::explanation::event::{EventKind, Row};
 use crate::app::run::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::Role;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::view::{Scene, story_range};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::Role;
 use yew::prelude::*;
 
 /// The most events to list. The event table has the rest.

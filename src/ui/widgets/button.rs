@@ -2,8 +2,8 @@
 
 use crate::app::command::Command;
 use crate::ui::widgets::{Icon, icon};
-use leaseline::sim::id::RecordId;
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::time::Instant;
 use yew::prelude::*;
 
 /// Returns a click handler that dispatches `command`.

@@ -7,7 +7,7 @@ use crate::app::command::Command;
 use crate::app::describe::{format_seconds, parse_duration_input};
 use crate::app::edit::Edit;
 use crate::web;
-use leaseline::sim::time::{Duration, HORIZON};
+use leaseline_engine::sim::time::{Duration, HORIZON};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -4,9 +4,9 @@ use crate::app::command::Command;
 use crate::app::explanation::event::EventKind;
 use crate::app::panels::{Filter, PanelState};
 use crate::ui::widgets::{Choice, compact_menu, input_text};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::setting::Keyword as _;
-use leaseline::trace::{RunInfo, describe};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::setting::Keyword as _;
+use leaseline_engine::trace::{RunInfo, describe};
 use yew::prelude::*;
 
 /// Renders the process menu, the event kind menu and the search box.

@@ -1,7 +1,7 @@
 //! Decorative icons. Every control also has a text label.
 
-use leaseline::Rating;
-use leaseline::verdict::Verdict;
+use leaseline_engine::Rating;
+use leaseline_engine::verdict::Verdict;
 use yew::prelude::*;
 
 /// A 16 × 16 icon.

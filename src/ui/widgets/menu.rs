@@ -2,8 +2,8 @@
 
 use crate::app::command::Command;
 use crate::ui::widgets::{Icon, icon};
-use leaseline::scenario::ViewMode;
-use leaseline::sim::setting::Keyword;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::setting::Keyword;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

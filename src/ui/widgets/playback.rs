@@ -6,10 +6,10 @@ use crate::app::direction::Direction;
 use crate::app::run::Run;
 use crate::app::state::App;
 use crate::ui::widgets::{Icon, click, icon, icon_button};
-use leaseline::sim::id::RecordId;
-use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Folding;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::time::Instant;
 use yew::prelude::*;
 
 // One step of zooming halves or doubles the visible time range. One step of panning shifts that

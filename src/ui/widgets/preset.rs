@@ -1,7 +1,7 @@
 //! The notes on a client library.
 
 use crate::app::describe;
-use leaseline::scenario::{Preset, PresetSetting};
+use leaseline_engine::scenario::{Preset, PresetSetting};
 use yew::prelude::*;
 
 /// Renders a preset's settings, the behavior that it leaves out, and the source of its defaults.

@@ -3,7 +3,7 @@
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::ui::widgets::click;
-use leaseline::scenario::ViewMode;
+use leaseline_engine::scenario::ViewMode;
 use yew::prelude::*;
 
 /// A choice among a few labeled options.

@@ -2,9 +2,9 @@
 
 use super::{Decisions, plan};
 use criterion::{BenchmarkId, Criterion, Throughput};
-use leaseline::run::{Plan, Simulator};
-use leaseline::sim::time::Instant;
-use leaseline::trace::Trace;
+use leaseline_engine::run::{Plan, Simulator};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::Trace;
 use std::hint::black_box;
 
 const CLIENTS: [usize; 3] = [2, 8, 64];

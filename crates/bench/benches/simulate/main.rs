@@ -5,12 +5,14 @@ mod hand_written;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use hand_written::HandWritten;
-use leaseline::check::Monitors;
-use leaseline::run::{Plan, Simulator, compile};
-use leaseline::sim::kernel::{KernelRecord, KernelRecordKind, Observer};
-use leaseline::sim::protocol::{Note, Outcome, Payload};
-use leaseline::trace::Trace;
-use leaseline::{Document, Options};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
+use leaseline_engine::Document;
+use leaseline_engine::check::Monitors;
+use leaseline_engine::run::{Plan, Simulator, compile};
+use leaseline_engine::sim::kernel::{KernelRecord, KernelRecordKind, Observer};
+use leaseline_engine::sim::protocol::{Note, Outcome, Payload};
+use leaseline_engine::trace::Trace;
 use std::hint::black_box;
 
 const PAUSED_HOLDER: &str = include_str!("../../../../scenarios/paused-holder.json");

@@ -3,8 +3,8 @@
 //! The exercise is the first example in the guide for teachers. Its one task lets the student change
 //! only the length of A's pause, and a pause of 9 s or 10 s solves it.
 
-use leaseline::scenario::link::{self, Attempt};
-use leaseline::scenario::{Changes, Document};
+use leaseline_engine::scenario::link::{self, Attempt};
+use leaseline_engine::scenario::{Changes, Document};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 

@@ -77,7 +77,7 @@ fn explore_says_which_assumptions_are_not_simulated() {
 fn check_refuses_assumptions_that_are_not_listed() {
     let assuming =
         |ids: &[&str]| design("token", &json!({ "protected": { "assumes": ids, "moves": 1 } }));
-    let mut ids = leaseline::analysis::guarantee::assumption_ids();
+    let mut ids = leaseline_analysis::guarantee::assumption_ids();
     assert_check_passes(&[], &assuming(&ids));
     ids.retain(|id| *id != "durable-fence");
     assert_check_fails(&assuming(&ids), r#""durable-fence" is not listed"#);

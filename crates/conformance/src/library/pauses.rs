@@ -9,7 +9,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use leaseline::scenario::CodeBlock;
+use leaseline_engine::scenario::CodeBlock;
 use leaseline_verify::conformance::pauses::{
     BillingRun, BillingTrial, PauseResult, PauseTrial, STOP_POINTS,
 };

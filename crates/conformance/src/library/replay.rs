@@ -7,14 +7,16 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, bail};
-use leaseline::run::compile;
-use leaseline::scenario::{Action, Fault, PauseStart, Step};
-use leaseline::sim::protocol::Note;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::{Document, Options, Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_design::availability::{AvailabilityMetric, Design};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{Action, Fault, PauseStart, Step};
+use leaseline_engine::sim::protocol::Note;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Document, Run, Scenario};
 use leaseline_verify::conformance::{Behavior, Replay};
 use serde_json::{Value, json};
 

@@ -12,17 +12,16 @@ use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use leaseline::scenario::parse_duration;
+use leaseline_engine::scenario::parse_duration;
 use leaseline_verify::conformance::{Behavior, EventLog, Observation, Time};
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 
-use super::Suite;
 use super::driver::Driver;
 use super::process_group::Signaler;
 use super::relay::{Direction, Interception, Relay, Treatment};
-use super::replay;
 use super::server::Server;
+use super::{Suite, replay};
 use crate::client::sleep_until;
 use crate::script::{self, Fault, FaultKind, Script, Step};
 

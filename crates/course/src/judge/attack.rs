@@ -7,12 +7,12 @@
 //!   it.
 //! - Otherwise, the task is to expose a weakness, and harm solves it.
 
-use leaseline::analysis::explore::{Conclusion, Explorer, Options, TestedAssumption};
-use leaseline::run::Run;
-use leaseline::scenario::{Errors, Scenario, Task};
-use leaseline::sim::protocol::Outcome;
-use leaseline::trace::describe::quoted;
-use leaseline::verdict::{FindingId, Rating, Verdict};
+use leaseline_analysis::explore::{Conclusion, Explorer, Options, TestedAssumption};
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::{Errors, Scenario, Task};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::trace::describe::quoted;
+use leaseline_engine::verdict::{FindingId, Rating, Verdict};
 
 use crate::judge::WorkBudget;
 

@@ -1,8 +1,8 @@
 //! Limits the work of judging. A lesson can come from any link, and the page judges on its main
 //! thread.
 
-use leaseline::run::Run;
-use leaseline::scenario::Scenario;
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::Scenario;
 
 use crate::judge::UnmetGoal;
 

@@ -1,7 +1,7 @@
 //! Tells a student in which direction a time has to change.
 
-use leaseline::scenario::{Changes, Control, Scenario, Task, parse_duration, print};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::scenario::{Changes, Control, Scenario, Task, parse_duration, print};
+use leaseline_engine::sim::time::{Duration, Instant};
 use serde_json::Value;
 
 use crate::judge::{WorkBudget, check_limits, judge_with_budget};

@@ -3,17 +3,17 @@
 //! A goal's expectation is split into requirements, so that the feedback can name just the first
 //! one that is missed: "Right now, two writes arrive. The goal: one write arrives."
 
-use leaseline::run::compare;
-use leaseline::run::Run;
-use leaseline::scenario::{
+use leaseline_engine::run::Run;
+use leaseline_engine::run::compare;
+use leaseline_engine::scenario::{
     Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader, ExpectedRead,
     ExpectedWrite, Goal,
 };
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::describe::{TimeFormat, count, duration, list};
-use leaseline::trace::history::GroupHistory;
-use leaseline::verdict::{Metric, Verdict};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::describe::{TimeFormat, count, duration, list};
+use leaseline_engine::trace::history::GroupHistory;
+use leaseline_engine::verdict::{Metric, Verdict};
 
 /// The maximum number of events that feedback lists.
 const MAX_EVENTS: usize = 3;

@@ -31,9 +31,9 @@ pub use progress::requires_progress;
 pub use verify::{verify_lesson, verify_lesson_with_budget};
 pub use volley::{Trial, Volley, describe_schedule};
 
-use leaseline::scenario::{Errors, Goal, Scenario, Task};
-use leaseline::sim::time::Instant;
-use leaseline::verdict::FindingId;
+use leaseline_engine::scenario::{Errors, Goal, Scenario, Task};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::verdict::FindingId;
 
 /// The number of records that can be scanned in the time that one takes to simulate, roughly.
 const SCAN_SPEEDUP: usize = 256;

@@ -1,11 +1,11 @@
 //! Rejects attempts that avoid harm by doing no work.
 
-use leaseline::analysis::explore::without_faults;
-use leaseline::run::Run;
-use leaseline::scenario::{Scenario, Task};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{ExitCause, Note, Outcome};
-use leaseline::verdict::FindingId;
+use leaseline_analysis::explore::without_faults;
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::{Scenario, Task};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{ExitCause, Note, Outcome};
+use leaseline_engine::verdict::FindingId;
 
 use crate::judge::{UnmetGoal, WorkBudget};
 

@@ -3,10 +3,9 @@
 //! A *lane* is the row of one process on the timeline. A step can hide lanes, and can limit the
 //! time axis to a window.
 
-use leaseline::run::Run;
-use leaseline::scenario::quoted;
-use leaseline::scenario::{Control, LessonStep, Scenario, Task, print};
-use leaseline::sim::time::Instant;
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::{Control, LessonStep, Scenario, Task, print, quoted};
+use leaseline_engine::sim::time::Instant;
 
 /// A part of a task that a student could not see or reach.
 pub(super) struct Unreachable {

@@ -3,10 +3,10 @@
 //! In that lesson, A gets the lock and pauses from 1 s to 16 s. B takes over and writes, and then
 //! the storage accepts A's stale write. The default task lets the student change the pause.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::Budget;
-use leaseline::scenario::{Changes, Document, LessonStep, Span};
-use leaseline::{Conclusion, Options};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Conclusion, Options};
+use leaseline_engine::Rating;
+use leaseline_engine::scenario::{Changes, Document, LessonStep, Span};
 use serde_json::{Value, json};
 
 use super::*;
@@ -60,7 +60,7 @@ fn attempt(changes: Value) -> Scenario {
 /// Returns the feedback for an attempt that must fail.
 fn feedback(task: &Task, changes: Value) -> String {
     let unmet = judge(task, &attempt(changes), None).unwrap_err();
-    leaseline::trace::describe::plain(&unmet.feedback)
+    leaseline_engine::trace::describe::plain(&unmet.feedback)
 }
 
 /// Returns a step whose task asks for `stale_writes`, and whose answer is a pause of `pause`.

@@ -9,17 +9,17 @@
 
 use std::fmt::Display;
 
-use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
-use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::run::Run;
-use leaseline::scenario::{
+use leaseline_analysis::explore::{Budget, Conclusion, Explorer, Options};
+use leaseline_analysis::guarantee::assumption_ids;
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::{
     Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap, Scenario,
     Span, Task, TaskAnswer, print, quoted,
 };
-use leaseline::sim::time::Instant;
-use leaseline::trace::RecordKind;
-use leaseline::trace::describe::plain;
-use leaseline::verdict::{Rating, Verdict};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::verdict::{Rating, Verdict};
 
 use crate::gallery::course_lesson;
 use crate::judge::attack::{SearchCache, attack_with_budget};

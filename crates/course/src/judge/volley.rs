@@ -8,17 +8,17 @@
 //! the smallest faults, which are too small to see. A volley therefore injects its own faults,
 //! sized to fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
 
-use leaseline::analysis::explore::without_faults;
-use leaseline::run::Run;
-use leaseline::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Scenario, Task};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::splitmix64;
-use leaseline::sim::protocol::{Outcome, RequestKind};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe;
-use leaseline::trace::history::Message;
-use leaseline::verdict::Verdict;
+use leaseline_analysis::explore::without_faults;
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::{Fault, LessonStep, Names, Pause, PauseStart, Scenario, Task};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::splitmix64;
+use leaseline_engine::sim::protocol::{Outcome, RequestKind};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::describe;
+use leaseline_engine::trace::history::Message;
+use leaseline_engine::verdict::Verdict;
 
 use crate::judge::WorkBudget;
 

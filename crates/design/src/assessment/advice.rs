@@ -9,15 +9,16 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::explore::{
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{
     Conclusion, Explorer, ImpatientWaiter, Options, SearchTask, Trial, Writes,
     covers_each_resource, design_of, finished_work, without_faults,
 };
-use leaseline::analysis::guarantee::Breach;
-use leaseline::scenario::{AvailabilityLimits, Fault, Preset, ProcessName, Scenario};
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::short_duration;
-use leaseline::verdict::{FindingId, Rating, Verdict};
+use leaseline_analysis::guarantee::Breach;
+use leaseline_engine::scenario::{AvailabilityLimits, Fault, Preset, ProcessName, Scenario};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::short_duration;
+use leaseline_engine::verdict::{FindingId, Rating, Verdict};
 
 use crate::assessment::code::change_code;
 use crate::assessment::fix::{Limit, MAX_OFFERED, PROTECTS, new_risk, sentences};

@@ -3,14 +3,15 @@
 //! An [`Assessor`] does its work in small slices, so that the page can show each [`Stage`] as soon
 //! as it has ended. *Needs* are the limits that the user sets on the availability figures.
 
-use leaseline::FindingId;
-use leaseline::analysis::explore::{
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{
     Explorer, ImpatientWaiter, Options, Phase, SearchTask, without_faults,
 };
-use leaseline::run::compile;
-use leaseline::scenario::{AvailabilityLimits, Errors, Scenario};
-use leaseline::sim::time::Duration;
-use leaseline::verdict::Verdict;
+use leaseline_engine::FindingId;
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{AvailabilityLimits, Errors, Scenario};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::verdict::Verdict;
 
 use crate::assessment::advice::Adviser;
 use crate::assessment::code::{change_code, design_code};
@@ -37,7 +38,7 @@ const RECORDS_PER_STEP: u64 = 1_000_000;
 /// # Examples
 ///
 /// ```
-/// use leaseline::{Document, Options, Rating};
+/// use leaseline_engine::{Document, Options, Rating};
 /// use leaseline_design::assessment::{Detail, assess};
 ///
 /// let scenario = Document::parse(include_str!("../../../../scenarios/two-deposits.json"))?.scenario;
@@ -45,7 +46,7 @@ const RECORDS_PER_STEP: u64 = 1_000_000;
 /// assert_eq!(report.conclusion.rating, Rating::Unprotected);
 /// let fixes = report.advice.expect("a finished report").protects;
 /// assert_eq!(fixes[0].rating, Rating::Protected);
-/// # Ok::<(), leaseline::Errors>(())
+/// # Ok::<(), leaseline_engine::Errors>(())
 /// ```
 pub fn assess(
     scenario: &Scenario,

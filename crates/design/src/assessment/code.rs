@@ -3,8 +3,8 @@
 //! The code that takes the lock comes from the library's preset. The code for the target's checks is
 //! SQL that suits any library.
 
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::scenario::{Action, CodeBlock, FenceOn, Resource, Scenario, Step};
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::scenario::{Action, CodeBlock, FenceOn, Resource, Scenario, Step};
 
 use super::sql::{Placeholders, Table};
 use crate::remedy::{any_step, is_blind};

@@ -1,10 +1,10 @@
 //! A summary of a design.
 
-use leaseline::run::Plan;
-use leaseline::scenario::Scenario;
-use leaseline::sim::protocol::Ttl;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe;
+use leaseline_engine::run::Plan;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::protocol::Ttl;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe;
 use serde::{Deserialize, Serialize};
 
 use crate::availability::Design;

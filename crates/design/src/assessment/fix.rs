@@ -1,8 +1,8 @@
 //! Design changes as a report presents them.
 
-use leaseline::Rating;
-use leaseline::scenario::{CodeBlock, Library, PresetRemedy, Scenario};
-use leaseline::trace::describe;
+use leaseline_engine::Rating;
+use leaseline_engine::scenario::{CodeBlock, Library, PresetRemedy, Scenario};
+use leaseline_engine::trace::describe;
 use serde::{Deserialize, Serialize};
 
 use crate::availability::{AvailabilityMetric, Figure};

@@ -1,7 +1,7 @@
 //! Renders a report as GitHub-flavored Markdown, for a pull request or a design document.
 
-use leaseline::scenario::CodeBlock;
-use leaseline::trace::describe;
+use leaseline_engine::scenario::CodeBlock;
+use leaseline_engine::trace::describe;
 
 use crate::assessment::{Advice, DesignReport};
 use crate::availability::{Figure, Proposal, Tuning};

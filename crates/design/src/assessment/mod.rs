@@ -16,8 +16,8 @@ mod sql;
 mod summary;
 mod text;
 
-use leaseline::Conclusion;
-use leaseline::scenario::{AvailabilityLimits, CodeBlock, Scenario};
+use leaseline_analysis::explore::Conclusion;
+use leaseline_engine::scenario::{AvailabilityLimits, CodeBlock, Scenario};
 use serde::{Deserialize, Serialize};
 
 use crate::availability::{AvailabilityMetric, Figure, Proposal, Tuning, with_omissions};

@@ -3,7 +3,7 @@
 //! The read and the write are one statement each, whatever the checks. A client that paused inside a
 //! transaction would keep its row lock, and block its successor.
 
-use leaseline::scenario::{CodeBlock, Preset};
+use leaseline_engine::scenario::{CodeBlock, Preset};
 
 /// The way in which a language's PostgreSQL driver marks parameters.
 #[derive(Clone, Copy, Default)]

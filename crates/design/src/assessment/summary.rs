@@ -1,7 +1,7 @@
 //! The two answers at the top of a report.
 
-use leaseline::Rating;
-use leaseline::trace::describe;
+use leaseline_engine::Rating;
+use leaseline_engine::trace::describe;
 
 use crate::assessment::{DesignReport, Incident};
 use crate::availability::{AvailabilityMetric, Figure, FigureValue};

@@ -1,7 +1,7 @@
 //! Renders a report as plain text for a terminal.
 
-use leaseline::scenario::CodeBlock;
-use leaseline::trace::describe;
+use leaseline_engine::scenario::CodeBlock;
+use leaseline_engine::trace::describe;
 use textwrap::{Options, WordSplitter};
 
 use crate::assessment::{Advice, DesignReport, Detail, Fix, FixGroup, Question};

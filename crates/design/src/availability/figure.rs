@@ -1,9 +1,9 @@
 //! The results of measuring a design, and their wording.
 
-use leaseline::scenario::{AvailabilityLimits, Scenario};
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe;
+use leaseline_engine::scenario::{AvailabilityLimits, Scenario};
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe;
 use serde::{Deserialize, Serialize};
 
 use crate::availability::MICROS_PER_MILLI;

@@ -21,9 +21,9 @@ pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue};
 pub use tune::{Proposal, Tuning, tune};
 pub(crate) use tune::{has_same_settings, tune_after};
 
-use leaseline::run::compile;
-use leaseline::scenario::{Errors, Node, Scenario};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{Errors, Node, Scenario};
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use lock::LockDesign;
 use raft::RaftDesign;

@@ -4,12 +4,12 @@
 //! timeouts. An experiment fixes these draws, so that one chosen follower, the *candidate*, goes
 //! first.
 
-use leaseline::model::raft::GroupSettings;
-use leaseline::scenario::{
+use leaseline_engine::model::raft::GroupSettings;
+use leaseline_engine::scenario::{
     Client, Cut, Fault, FollowerStart, Group, GroupStart, Network, Pause, PauseStart, ProcessName,
     SERVICE, Scenario, Transfer,
 };
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::availability::reason::{Disruption, Explanation, FigureReason};
 use crate::availability::search::{

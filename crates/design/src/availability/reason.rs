@@ -3,8 +3,8 @@
 //! Its evidence is the figure's schedule, in which the first client is the holder. Each variant says
 //! what a run of that schedule shows, and `leaseline_verify::reasons` tests that it does.
 
-use leaseline::sim::setting::keyword_enums;
-use leaseline::sim::time::Duration;
+use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::sim::time::Duration;
 use serde::{Deserialize, Serialize};
 
 /// What an experiment showed, and how it differs from the user's design.

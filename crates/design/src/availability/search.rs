@@ -1,8 +1,8 @@
 //! Runs experiments within a budget, and searches for their worst timing.
 
-use leaseline::run::{Simulator, compile};
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::run::{Simulator, compile};
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::availability::MICROS_PER_MILLI;
 use crate::availability::watch::Watch;

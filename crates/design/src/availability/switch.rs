@@ -3,8 +3,8 @@
 //! A library has its own settings, which its preset maps onto the general ones. A *switch* is a
 //! value of a library's setting that gives a general setting a helpful value.
 
-use leaseline::scenario::{Library, Scenario};
-use leaseline::sim::setting::SettingValue;
+use leaseline_engine::scenario::{Library, Scenario};
+use leaseline_engine::sim::setting::SettingValue;
 
 use crate::availability::AvailabilityMetric;
 

@@ -3,14 +3,14 @@
 //! The holder's messages are grouped into *rounds*, one for each renewal. A round ends when the
 //! holder learns that the renewal succeeded. For a Raft leader, a heartbeat counts as a renewal.
 
-use leaseline::run::Plan;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Observer;
-use leaseline::sim::protocol::{
+use leaseline_engine::run::Plan;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::Observer;
+use leaseline_engine::sim::protocol::{
     BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, Payload, RaftNote, ReplicaRole,
 };
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::{Record, RecordKind};
 
 /// The round of the first renewal after the grant.
 pub(super) const FIRST_RENEWAL: usize = 0;

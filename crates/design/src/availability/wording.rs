@@ -1,9 +1,9 @@
 //! Puts a figure's [`Explanation`] into words. The lock service and its library supply only names.
 
-use leaseline::scenario::Service;
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::{self, capitalized};
+use leaseline_engine::scenario::Service;
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::{self, capitalized};
 
 use super::figure::without_markup;
 use super::reason::{

@@ -9,10 +9,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leaseline::analysis::explore::{Explorer, covers_each_resource, is_covered};
-use leaseline::run::compile;
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::Duration;
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::cause::blamed_key;
+use leaseline_analysis::explore::{Explorer, covers_each_resource, is_covered};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::time::Duration;
 
 use crate::remedy::catalog::{self, Candidate, Role};
 use crate::remedy::editor::{Editor, preserve_kinds, uses_lock};
@@ -185,7 +187,7 @@ impl<'a> Planner<'a> {
 
     /// Returns the change that undoes the setting that the headline blames, if the user can make it.
     pub(crate) fn undo(&self) -> Option<Proposal> {
-        let key = self.scenario.explain().ok()?.blamed_key()?;
+        let key = blamed_key(&self.scenario.explain().ok()?)?;
         let roles = [Role::Guard, Role::Support, Role::Mitigation, Role::Availability, Role::Undo];
         let changes = self.changes(&roles);
         undo::remedies_for(key).find_map(|id| {

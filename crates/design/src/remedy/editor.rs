@@ -6,13 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::analysis::guarantee::{Gap, JobFlaw};
-use leaseline::model::resource::{Check, Checks, ResourceKind};
-use leaseline::model::service::{IDLE_TIMEOUT, Vocabulary};
-use leaseline::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
-use leaseline::sim::id::ResourceId;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::with_article;
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::guarantee::{Gap, JobFlaw};
+use leaseline_engine::model::resource::{Check, Checks, ResourceKind};
+use leaseline_engine::model::service::{IDLE_TIMEOUT, Vocabulary};
+use leaseline_engine::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
+use leaseline_engine::sim::id::ResourceId;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::with_article;
 
 /// A scenario to edit and the resource to protect.
 pub(super) struct Editor<'a> {

@@ -9,16 +9,17 @@
 use std::collections::BTreeSet;
 use std::iter;
 
-use leaseline::analysis::guarantee::Breach;
-use leaseline::model::client::{Else, TokenChoice};
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::model::service::Vocabulary;
-use leaseline::run::compile;
-use leaseline::scenario::{
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::guarantee::Breach;
+use leaseline_engine::model::client::{Else, TokenChoice};
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::model::service::Vocabulary;
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{
     Action, Client, FenceOn, Resource, Scenario, ServedBy, Step, Write, WriteElse,
 };
-use leaseline::trace::describe::leading_name;
-use leaseline::verdict::FindingId;
+use leaseline_engine::trace::describe::leading_name;
+use leaseline_engine::verdict::FindingId;
 
 use crate::remedy::editor::{
     Editor, Target, all_steps, any_step, as_write, checks, holders, is_acquire, is_blind,

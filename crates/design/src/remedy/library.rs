@@ -4,8 +4,8 @@
 //! A preset can have an *entry* for a remedy, which may rule the remedy out, reword it, or replace
 //! its edit with values for the library's settings.
 
-use leaseline::scenario::{PresetRemedy, Scenario};
-use leaseline::sim::protocol::LeaseOverrides;
+use leaseline_engine::scenario::{PresetRemedy, Scenario};
+use leaseline_engine::sim::protocol::LeaseOverrides;
 
 use crate::remedy::catalog::Candidate;
 use crate::remedy::editor::Editor;

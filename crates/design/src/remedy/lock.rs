@@ -7,17 +7,17 @@
 //! defaults. In an override, `None` means "use the default", so a setting that can itself be off is
 //! an `Option<Option<_>>`.
 
-use leaseline::analysis::explore::without_faults;
-use leaseline::model::service::MIN_HOLD;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{Action, CheckMethod, CheckStep, Client, Clock, Service, Step};
-use leaseline::sim::protocol::{
+use leaseline_analysis::explore::without_faults;
+use leaseline_engine::model::service::MIN_HOLD;
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::scenario::{Action, CheckMethod, CheckStep, Client, Clock, Service, Step};
+use leaseline_engine::sim::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
 };
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::short_duration;
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::short_duration;
 
 use crate::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
 

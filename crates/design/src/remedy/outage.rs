@@ -7,17 +7,17 @@
 //! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
 //! Most change one lease setting with `set`, and those that have a size find it with `scale`.
 
-use leaseline::scenario::Scenario;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::sim::protocol::{
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::sim::protocol::{
     BeliefEnd, CountedFrom, LeaseOverrides, LeaseSettings, Note, OnDoubt, RenewedBy, RenewsUntil,
     Retry, Ttl, UnknownAcquire,
 };
-use leaseline::sim::setting::SettingType;
-use leaseline::sim::time::Duration;
-use leaseline::trace::RecordKind;
-use leaseline::trace::describe::duration;
-use leaseline::{Finding, FindingId, Run, TimeRange, Verdict};
+use leaseline_engine::sim::setting::SettingType;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::describe::duration;
+use leaseline_engine::{Finding, FindingId, Run, TimeRange, Verdict};
 
 use crate::remedy::editor::{Editor, holders};
 use crate::remedy::lock::{add_releases, set_ttl};

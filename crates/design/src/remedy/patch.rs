@@ -1,6 +1,6 @@
 //! The difference between two scenarios as a JSON Patch.
 
-use leaseline::scenario::{Scenario, print};
+use leaseline_engine::scenario::{Scenario, print};
 use serde_json::{Map, Value, json};
 
 /// The number of nesting levels to compare. Deeper values are replaced whole, since the patch must
@@ -63,7 +63,7 @@ fn compare_objects(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::Document;
+    use leaseline_engine::scenario::Document;
 
     #[test]
     fn a_changed_replica_is_replaced_instead_of_inserted() {

@@ -5,9 +5,9 @@
 //! A *safeguard* is the opposite: something that the design already has, which [`removals`] takes
 //! away to show why it is needed.
 
-use leaseline::model::resource::Check;
-use leaseline::scenario::{Group, MAX_RATE_PPM, Scenario};
-use leaseline::sim::protocol::{ReadMode, SafetyRule};
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::scenario::{Group, MAX_RATE_PPM, Scenario};
+use leaseline_engine::sim::protocol::{ReadMode, SafetyRule};
 
 use crate::remedy::combine::Proposal;
 use crate::remedy::editor::Editor;

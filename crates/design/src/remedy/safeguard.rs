@@ -4,9 +4,9 @@
 //! design. Each weakened design is returned as a [`Proposal`], so that it can be tested in the same
 //! way as a remedy.
 
-use leaseline::analysis::explore::is_covered;
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::scenario::{FenceOn, Scenario};
+use leaseline_analysis::explore::is_covered;
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::scenario::{FenceOn, Scenario};
 
 use crate::remedy::combine::Proposal;
 use crate::remedy::editor::{Target, checks, checks_tokens, preserve_kinds, remove_checks};

@@ -1,9 +1,10 @@
 //! Undoes the setting that the headline of the user's own run blames.
 
-use leaseline::analysis::cause::BlamedSetting;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::sim::protocol::LeaseOverrides;
-use leaseline::{Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::cause::{BlamedSetting, blamed_setting};
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::sim::protocol::LeaseOverrides;
+use leaseline_engine::{Scenario, Verdict};
 
 use crate::remedy::editor::{Editor, holders};
 
@@ -39,7 +40,7 @@ pub(super) fn remedies_for(key: &str) -> impl Iterator<Item = &'static str> {
 /// Gives the blamed setting the value with which a rerun avoided the problem.
 pub(super) fn undo_blamed_setting(editor: &mut Editor<'_>) -> Option<String> {
     let original = editor.original;
-    let BlamedSetting { key, repaired } = original.explain().ok()?.blamed_setting()?;
+    let BlamedSetting { key, repaired } = blamed_setting(&original.explain().ok()?)?;
     if repaired.service != original.service {
         editor.scenario.service = repaired.service;
         return Some(format!("Leave `{key}` at its default"));

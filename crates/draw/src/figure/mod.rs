@@ -8,9 +8,9 @@ mod read;
 
 use std::rc::Rc;
 
-use leaseline::scenario::json::{MAX_FILE_BYTES, pretty_print};
-use leaseline::scenario::{FigureOptions, ViewMode, link, print};
-use leaseline::{Document, Errors, Run, Scenario};
+use leaseline_engine::scenario::json::{MAX_FILE_BYTES, pretty_print};
+use leaseline_engine::scenario::{FigureOptions, ViewMode, link, print};
+use leaseline_engine::{Document, Errors, Run, Scenario};
 use serde_json::{Value, json};
 
 use crate::pictures::{Picture, stable_hash};

@@ -1,9 +1,8 @@
 //! Reads the source of a figure file.
 
-use leaseline::scenario::FigureOptions;
-use leaseline::scenario::json::locate;
-use leaseline::scenario::quoted;
-use leaseline::{Document, ErrorKind};
+use leaseline_engine::scenario::json::locate;
+use leaseline_engine::scenario::{FigureOptions, quoted};
+use leaseline_engine::{Document, ErrorKind};
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};

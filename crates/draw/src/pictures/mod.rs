@@ -10,9 +10,9 @@ use std::rc::Rc;
 use crate::part;
 use crate::render::{TimelineProps, timeline};
 use crate::view::{Point, Scene};
-use leaseline::scenario::PictureTheme as Theme;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::capitalized;
+use leaseline_engine::scenario::PictureTheme as Theme;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::capitalized;
 
 /// A drawing with everything else that its file needs.
 #[derive(Clone)]
@@ -118,7 +118,7 @@ mod tests {
     use super::*;
     use crate::view::Layout;
     use crate::view::tests::{gallery_run, gallery_runs, paused_holder, stress_runs};
-    use leaseline::Run;
+    use leaseline_engine::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
         let scene = Rc::new(Scene::new(run, &layout));

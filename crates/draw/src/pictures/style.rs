@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::scenario::PictureTheme as Theme;
+use leaseline_engine::scenario::PictureTheme as Theme;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use simplecss::{AttributeOperator, PseudoClass, Rule, StyleSheet};

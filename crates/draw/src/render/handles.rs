@@ -6,10 +6,10 @@
 //! an invisible pointer target, `pill` a visible grip, and `ring` the outline for focus or
 //! selection.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe;
 use yew::virtual_dom::VTag;
 use yew::{AttrValue, Html, classes, html};
 

@@ -3,7 +3,7 @@
 //! Locks and Raft groups each have a table of entries. A swatch uses the same CSS classes as the
 //! drawing, so it follows the theme; `h0` and `h1` are the colors of the first two clients.
 
-use leaseline::trace::RunInfo;
+use leaseline_engine::trace::RunInfo;
 use yew::{Html, html};
 
 use super::glyphs;

@@ -16,8 +16,8 @@ mod tests;
 
 use std::rc::Rc;
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::Instant;
 use yew::{AttrValue, Html, html};
 
 use crate::Shared;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::time::Instant;
 use yew::virtual_dom::VTag;
 use yew::{AttrValue, Html, html};
 

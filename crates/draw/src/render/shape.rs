@@ -2,9 +2,9 @@
 
 use std::fmt::{Display, Write as _};
 
-use leaseline::sim::id::FencingToken;
-use leaseline::sim::protocol::Outcome;
-use leaseline::trace::describe::typeset;
+use leaseline_engine::sim::id::FencingToken;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::trace::describe::typeset;
 use yew::html::IntoPropValue;
 use yew::{AttrValue, Html, html};
 

@@ -1,7 +1,7 @@
 //! The line above a timeline that summarizes the data.
 
-use leaseline::Run;
-use leaseline::sim::time::Instant;
+use leaseline_engine::Run;
+use leaseline_engine::sim::time::Instant;
 use yew::{Html, classes, html};
 
 use super::plain;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use leaseline::sim::id::ProcessId;
+use leaseline_engine::sim::id::ProcessId;
 
 use super::*;
 use crate::part::render_to_string;
@@ -32,7 +32,7 @@ fn render_picture(layout: Layout) -> String {
 #[test]
 fn test_ids_are_present_and_unique() {
     for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
-        let svg = render_editable(layout.with_view(leaseline::scenario::ViewMode::Detailed));
+        let svg = render_editable(layout.with_view(leaseline_engine::scenario::ViewMode::Detailed));
         for id in [
             "timeline",
             "lane-A",

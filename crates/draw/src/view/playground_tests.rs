@@ -3,11 +3,11 @@
 //! Such a drawing is *steady*: its lanes must not move when the user drags a pause or flips a
 //! switch.
 
-use leaseline::Run;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_engine::Run;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
 use serde_json::{Value, json};
 
 use crate::view::canvas::options::SceneOptions;

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use leaseline::Run;
-use leaseline::scenario::Document;
-use leaseline::sim::time::Instant;
 use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_engine::Run;
+use leaseline_engine::scenario::Document;
+use leaseline_engine::sim::time::Instant;
 
 use crate::view::geometry::layout::Layout;
 use crate::view::geometry::px::{Area, Point, px};

@@ -1,10 +1,10 @@
 //! The events that a program sees through a client library, which hides the individual requests.
 
-use leaseline::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{BeliefEnd, LossSignal, Note, Outcome};
-use leaseline::sim::time::Instant;
-use leaseline::trace::RecordKind;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{BeliefEnd, LossSignal, Note, Outcome};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::RecordKind;
 
 use super::{Arrival, Response, Time};
 

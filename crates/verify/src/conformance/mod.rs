@@ -19,11 +19,11 @@ pub use recording::{
 pub use standard::{EXEMPTIONS, Exemption, STANDARD_BEHAVIORS};
 pub use templates::{TemplateCase, TemplateCheck, TemplateResult};
 
-use leaseline::scenario::Errors;
-use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
-use leaseline::sim::time::Instant;
-use leaseline::trace::Role;
-use leaseline::{Document, Run};
+use leaseline_engine::scenario::Errors;
+use leaseline_engine::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::Role;
+use leaseline_engine::{Document, Run};
 use serde_json::Value;
 
 use crate::files;

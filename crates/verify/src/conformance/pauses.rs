@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::Options;
-use leaseline::scenario::CodeBlock;
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{DesignReport, Detail, assess};
 use leaseline_design::questionnaire::Work;
+use leaseline_engine::scenario::CodeBlock;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use leaseline::scenario::parse_duration;
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::parse_duration;
+use leaseline_engine::sim::time::Duration;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

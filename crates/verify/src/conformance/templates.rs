@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::scenario::{Check, Library, Preset};
+use leaseline_engine::scenario::{Check, Library, Preset};
 use serde::{Deserialize, Serialize};
 
 use super::recording::load;

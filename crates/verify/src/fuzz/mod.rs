@@ -9,16 +9,17 @@ pub use mutate::input;
 use std::rc::Rc;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Options};
-use leaseline::report::ReportHeader;
-use leaseline::run::compare;
-use leaseline::scenario::{Expectation, ViewMode, link, print};
-use leaseline::trace::listing;
-use leaseline::{Document, Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
 use leaseline_draw::figure::{FigureError, FigureFile, FigureSource};
 use leaseline_draw::pictures::Picture;
 use leaseline_draw::view::{Layout, Scene};
+use leaseline_engine::report::ReportHeader;
+use leaseline_engine::run::compare;
+use leaseline_engine::scenario::{Expectation, ViewMode, link, print};
+use leaseline_engine::trace::listing;
+use leaseline_engine::{Document, Run, Scenario};
 
 /// The number of trace records that the search may simulate per phase.
 const EXPLORE_BUDGET: u64 = 2_000;

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use fastrand::Rng;
-use leaseline::scenario::parse_duration;
+use leaseline_engine::scenario::parse_duration;
 use serde_json::{Map, Value, json};
 
 use crate::random::{self, Coordinator};

@@ -9,15 +9,14 @@
 //! the lists and ranges of options, repetition makes an option more likely.
 
 use fastrand::Rng;
-use leaseline::model::client::{Else, TokenChoice, WriteElse};
-use leaseline::model::resource::ResourceKind;
-use leaseline::model::service::{System, SystemSetting};
-use leaseline::scenario::Check;
-use leaseline::scenario::FenceOn;
-use leaseline::scenario::step_count;
-use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
-use leaseline::sim::setting::{Keyword, Setting, SettingKind};
-use leaseline::{Document, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::model::client::{Else, TokenChoice, WriteElse};
+use leaseline_engine::model::resource::ResourceKind;
+use leaseline_engine::model::service::{System, SystemSetting};
+use leaseline_engine::scenario::{Check, FenceOn, step_count};
+use leaseline_engine::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
+use leaseline_engine::sim::setting::{Keyword, Setting, SettingKind};
+use leaseline_engine::{Document, Scenario};
 use serde_json::{Value, json};
 
 use crate::guarantees::{one_in, pick};

@@ -15,14 +15,15 @@ pub use schedule::{Attack, harmful_schedules};
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::Budget;
-use leaseline::analysis::guarantee::Guarantee;
-use leaseline::model::service::System;
-use leaseline::scenario::{Action, Client, Resource, Step};
-use leaseline::sim::kernel::Observer as _;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Conclusion, Document, Options, Rating, Run, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Conclusion, Options};
+use leaseline_analysis::guarantee::Guarantee;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{Action, Client, Resource, Step};
+use leaseline_engine::sim::kernel::Observer as _;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::{Document, Rating, Run, Scenario, Verdict};
 use serde_json::value::Index;
 use serde_json::{Value, json};
 

@@ -9,13 +9,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leaseline::model::client::OpKind;
-use leaseline::model::resource::ResourceKind;
-use leaseline::run::Plan;
-use leaseline::sim::id::{KeyId, ProcessId};
-use leaseline::sim::kernel::Observer;
-use leaseline::sim::protocol::{Decision, Note, Outcome, Payload};
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::model::client::OpKind;
+use leaseline_engine::model::resource::ResourceKind;
+use leaseline_engine::run::Plan;
+use leaseline_engine::sim::id::{KeyId, ProcessId};
+use leaseline_engine::sim::kernel::Observer;
+use leaseline_engine::sim::protocol::{Decision, Note, Outcome, Payload};
+use leaseline_engine::trace::{Record, RecordKind};
 
 /// A way in which the data is wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -12,20 +12,20 @@ use std::collections::BTreeSet;
 use std::mem;
 
 use fastrand::Rng;
-use leaseline::Scenario;
-use leaseline::analysis::guarantee::Breach;
-use leaseline::check::Monitors;
-use leaseline::model::service::FaultEffect;
-use leaseline::run::{Plan, Simulator, compile};
-use leaseline::scenario::{
+use leaseline_analysis::guarantee::Breach;
+use leaseline_engine::Scenario;
+use leaseline_engine::check::Monitors;
+use leaseline_engine::model::service::FaultEffect;
+use leaseline_engine::run::{Plan, Simulator, compile};
+use leaseline_engine::scenario::{
     Clock, ClockStep, Cut, Fault, Pause, PauseStart, ProcessName, Transfer, step_names,
 };
-use leaseline::sim::id::{ProcessId, ResourceId, StepId};
-use leaseline::sim::kernel::{Observer, Thread};
-use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
-use leaseline::sim::time::{Duration, Instant, Offset};
-use leaseline::trace::{Record, RecordKind};
-use leaseline::verdict::FindingId;
+use leaseline_engine::sim::id::{ProcessId, ResourceId, StepId};
+use leaseline_engine::sim::kernel::{Observer, Thread};
+use leaseline_engine::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline_engine::sim::time::{Duration, Instant, Offset};
+use leaseline_engine::trace::{Record, RecordKind};
+use leaseline_engine::verdict::FindingId;
 
 use crate::guarantees::design::SCALES_PER_RUN;
 use crate::guarantees::oracle::{Damage, Oracle};

@@ -2,16 +2,16 @@
 //!
 //! A check returns `None` if its evidence is missing, which counts as false.
 
-use leaseline::scenario::{Clock, Fault, print};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{
-    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, ReplicaRole, RequestKind,
-};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::{Run, Scenario};
 use leaseline_design::availability::reason::{Disruption, FigureReason, Lifetime, RenewalGap};
 use leaseline_design::availability::{Figure, FigureValue};
+use leaseline_engine::scenario::{Clock, Fault, print};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{
+    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, ReplicaRole, RequestKind,
+};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Run, Scenario};
 
 use super::records::{Entry, life_of, notes, sent_name};
 
@@ -220,8 +220,8 @@ impl Experiment<'_> {
                 [length.times(2), length + length.divided_by(50)].into_iter().any(|longer| {
                     let mut file = print(schedule);
                     file["clients"][0]["lease"][timeout.keyword()] = longer.to_string().into();
-                    let rerun =
-                        leaseline::Document::from_value(file).and_then(|it| it.scenario.run());
+                    let rerun = leaseline_engine::Document::from_value(file)
+                        .and_then(|it| it.scenario.run());
                     rerun.is_ok_and(|rerun| first_loss(&rerun).is_none_or(|loss| loss.at > lost_at))
                 })
             }
@@ -290,7 +290,7 @@ impl Experiment<'_> {
         let mut dead = self.schedule.clone();
         dead.clients.truncate(1);
         dead.network.links.clear();
-        let cut = leaseline::scenario::Cut::All(dead.clients[0].name.clone());
+        let cut = leaseline_engine::scenario::Cut::All(dead.clients[0].name.clone());
         dead.faults.insert(0, Fault::Partition { cut, at, duration: None, label: None });
         dead.until = Some(at + claimed.unwrap_or(Duration::from_seconds(86_400)).times(2));
         let end = notes(&dead.run().ok()?).find(Entry::ends_grant).map(|entry| entry.at);

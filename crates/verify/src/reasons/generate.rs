@@ -1,12 +1,12 @@
 //! Random input on which most kinds of reason occur.
 
 use fastrand::Rng;
-use leaseline::model::resource::Check;
-use leaseline::scenario::{Preset, System};
-use leaseline::sim::protocol::Ttl;
-use leaseline::sim::time::Duration;
-use leaseline::{Document, Scenario};
 use leaseline_design::questionnaire::Work;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::scenario::{Preset, System};
+use leaseline_engine::sim::protocol::Ttl;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::{Document, Scenario};
 use serde_json::{Value, json};
 
 use crate::fixtures::answers;

@@ -1,10 +1,10 @@
 //! Plain scans over the records of a run.
 
-use leaseline::Run;
-use leaseline::sim::id::{GrantId, ProcessId, RecordId};
-use leaseline::sim::protocol::{Decision, MessageName, Note, RaftNote, ReplicaRole};
-use leaseline::sim::time::Instant;
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::{GrantId, ProcessId, RecordId};
+use leaseline_engine::sim::protocol::{Decision, MessageName, Note, RaftNote, ReplicaRole};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::{Record, RecordKind};
 
 /// A note with the place and time of its record.
 #[derive(Clone, Copy)]

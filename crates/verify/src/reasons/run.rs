@@ -4,12 +4,13 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
-use leaseline::report::{Finding, MissingWrites};
-use leaseline::scenario::print;
-use leaseline::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
-use leaseline::trace::WriteStep;
-use leaseline::{Cause, Document, Run, Scenario, Severity, Verdict};
+use leaseline_analysis::cause::fault_impact;
+use leaseline_engine::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
+use leaseline_engine::report::{Finding, MissingWrites};
+use leaseline_engine::scenario::print;
+use leaseline_engine::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
+use leaseline_engine::trace::WriteStep;
+use leaseline_engine::{Cause, Document, Run, Scenario, Severity, Verdict};
 use serde_json::Value;
 
 use super::records::{Entry, entry, life_of, notes, sent_name};
@@ -27,7 +28,7 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
         _ => Err(format!("{claim} is false in {}", print(scenario))),
     };
     for path in &fault_paths(scenario) {
-        let impact = run.fault_impact(scenario, path);
+        let impact = fault_impact(run, scenario, path);
         // The raw records of a Raft group's own register are no decisions of a resource.
         let has_register = run.plan.run_info.group.as_ref().is_some_and(|it| !it.writes_externally);
         if let Some(consequence) = impact.and_then(|it| it.consequence).filter(|_| !has_register) {

@@ -1,9 +1,9 @@
 //! Checks that a run without a stored trace reuses the previous run's allocations.
 
-use leaseline::check::Monitors;
-use leaseline::run::{Plan, Simulator, compile};
-use leaseline::scenario::Document;
 use leaseline_course::gallery::gallery;
+use leaseline_engine::check::Monitors;
+use leaseline_engine::run::{Plan, Simulator, compile};
+use leaseline_engine::scenario::Document;
 use serde_json::json;
 
 fn plan(text: &str) -> Plan {

@@ -6,9 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::guarantee::{Gap, Guarantee, assumption_ids};
-use leaseline::sim::protocol::SafetyRule;
-use leaseline::{Document, Options, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
+use leaseline_analysis::guarantee::{Gap, Guarantee, assumption_ids};
+use leaseline_engine::sim::protocol::SafetyRule;
+use leaseline_engine::{Document, Scenario, Verdict};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
@@ -594,7 +596,7 @@ fn every_key_and_keyword_of_a_scenario_has_been_considered() {
     let considered: BTreeSet<_> =
         lines.flat_map(str::split_whitespace).map(str::to_owned).collect();
 
-    let schema = leaseline::scenario::schema();
+    let schema = leaseline_engine::scenario::schema();
     let mut terms = BTreeSet::new();
     collect_terms(&schema, &schema, "Scenario", &mut terms);
 

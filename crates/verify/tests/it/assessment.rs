@@ -6,17 +6,20 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use leaseline::analysis::explore::{Budget, Options};
-use leaseline::model::resource::Check;
-use leaseline::model::service::System;
-use leaseline::scenario::{AvailabilityLimits, Fault, Library, Preset, Scenario, parse_duration};
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::plain;
-use leaseline::{Document, Rating, Report, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_design::assessment::{self, DesignReport, Detail, Fix, Question, Stage};
 use leaseline_design::availability::{self, AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{
+    AvailabilityLimits, Fault, Library, Preset, Scenario, parse_duration,
+};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Document, Rating, Report, Verdict};
 use leaseline_verify::fixtures::{answers, gallery_document, gallery_variant, load, safety_after};
 use leaseline_verify::{files, reports};
 use regex::Regex;

@@ -5,15 +5,15 @@
 //! positions of the fault and the clients within a renewal cycle. No phase may be worse than the
 //! figure.
 
-use leaseline::model::service::System;
-use leaseline::run::{compile, simulate};
-use leaseline::scenario::{Preset, print};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::{Record, RecordKind};
-use leaseline::{Document, Scenario};
 use leaseline_design::availability::{AvailabilityMetric, Design, Figure, FigureValue};
+use leaseline_engine::model::service::System;
+use leaseline_engine::run::{compile, simulate};
+use leaseline_engine::scenario::{Preset, print};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::{Record, RecordKind};
+use leaseline_engine::{Document, Scenario};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};

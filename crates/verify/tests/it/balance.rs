@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::Rating;
-use leaseline::analysis::explore::Conclusion;
-use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
-use leaseline::sim::protocol::{Note, Outcome};
-use leaseline::sim::time::Duration;
-use leaseline::trace::RecordKind;
-use leaseline::{Options, Run, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Conclusion, Options};
+use leaseline_analysis::sweep::{OutcomeClass, RunOutcome};
 use leaseline_design::assessment::{Detail, Stage, assess};
 use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline_engine::sim::protocol::{Note, Outcome};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Rating, Run, Scenario, Verdict};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{
     answers, documents_in, gallery_variant, load, parse, replay, run, safety_after, versions,

@@ -1,7 +1,7 @@
 //! Checks `www/cards/`. Each card briefly answers the same questions about one lock service.
 
-use leaseline::Document;
-use leaseline::model::service::System;
+use leaseline_engine::Document;
+use leaseline_engine::model::service::System;
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::Value;

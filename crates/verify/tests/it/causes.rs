@@ -1,11 +1,12 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::report::CauseKind;
-use leaseline::trace::describe::plain;
-use leaseline::verdict::FindingId;
-use leaseline::{Document, Run, Verdict};
+use leaseline_analysis::Analyze as _;
 use leaseline_course::gallery::gallery;
 use leaseline_design::questionnaire::most_instructive;
+use leaseline_engine::report::CauseKind;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::verdict::FindingId;
+use leaseline_engine::{Document, Run, Verdict};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{has_finding, parse};
 use serde_json::{Value, json};

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::scenario::{Document, FigureOptions, PictureTheme, print};
+use leaseline_analysis::Analyze as _;
 use leaseline_course::gallery::gallery_entry;
 use leaseline_draw::figure::FigureFile;
+use leaseline_engine::scenario::{Document, FigureOptions, PictureTheme, print};
 use leaseline_verify::files;
 use serde_json::Value;
 

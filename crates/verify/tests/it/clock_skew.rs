@@ -5,13 +5,14 @@
 //! from its request or from the timestamp.
 
 use fastrand::Rng;
-use leaseline::model::service::System;
-use leaseline::run::{compile, simulate};
-use leaseline::scenario::{Changes, Clock};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::trace::describe::plain;
-use leaseline::{Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::model::service::System;
+use leaseline_engine::run::{compile, simulate};
+use leaseline_engine::scenario::{Changes, Clock};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Run, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::fixtures::{gallery_document, gallery_variant, parse, run};
 use leaseline_verify::random::{self, Coordinator};
@@ -295,7 +296,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
         correct(format!("clients[{index}]"), &mut client.clock);
     }
 
-    let file = || leaseline::scenario::print(&original);
+    let file = || leaseline_engine::scenario::print(&original);
     assert!(count == 0 || behavior(&original) == behavior(&corrected), "{}", file());
     count
 }

@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::model::resource::Numeric;
-use leaseline::sim::protocol::{ExitCause, Note, Outcome};
-use leaseline::verdict::FindingId;
-use leaseline::{Document, Options, Rating, Run, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
+use leaseline_engine::model::resource::Numeric;
+use leaseline_engine::sim::protocol::{ExitCause, Note, Outcome};
+use leaseline_engine::verdict::FindingId;
+use leaseline_engine::{Document, Rating, Run, Verdict};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 

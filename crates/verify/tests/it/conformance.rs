@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::Verdict;
-use leaseline::scenario::Fault;
 use leaseline_design::availability::{AvailabilityMetric, Design};
+use leaseline_engine::Verdict;
+use leaseline_engine::scenario::Fault;
 use leaseline_verify::conformance::{
     Behavior, EXEMPTIONS, Observation, Recording, Response, STANDARD_BEHAVIORS, Snippet, document,
     model_differences, recorded_systems,

@@ -10,11 +10,12 @@
 
 use std::sync::LazyLock;
 
-use leaseline::Verdict;
-use leaseline::analysis::explore::{Budget, Options};
-use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_course::gallery::course;
 use leaseline_course::judge::{attack, judge};
+use leaseline_engine::Verdict;
+use leaseline_engine::scenario::{Changes, Document, LessonStep, Scenario, Span, Task};
 use serde_json::{Value, json};
 
 // JSON Pointers to the values that the handles of several tasks change.

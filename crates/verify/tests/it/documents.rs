@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use leaseline::model::service::{Description, FaultEffect, System, SystemSetting};
-use leaseline::scenario::json::pretty_print;
-use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
-use leaseline::sim::setting::{Setting, SettingValue};
+use leaseline_engine::model::service::{Description, FaultEffect, System, SystemSetting};
+use leaseline_engine::scenario::json::pretty_print;
+use leaseline_engine::sim::protocol::{LeaseOverrides, LeaseSettings};
+use leaseline_engine::sim::setting::{Setting, SettingValue};
 use leaseline_verify::files;
 use regex::Regex;
 use serde_json::Value;
@@ -40,13 +40,13 @@ fn each_stop_of_the_tour_names_a_real_function() {
 fn the_schema_is_generated_from_the_types() {
     let indent = 0;
     let column = 0;
-    let text = pretty_print(&leaseline::scenario::schema(), indent, column) + "\n";
+    let text = pretty_print(&leaseline_engine::scenario::schema(), indent, column) + "\n";
     assert_up_to_date(SCHEMA, &text);
 }
 
 #[test]
 fn the_page_has_the_schema_without_its_descriptions() {
-    let mut schema = leaseline::scenario::schema();
+    let mut schema = leaseline_engine::scenario::schema();
     remove_descriptions(&mut schema);
     assert_up_to_date(PAGE_SCHEMA, &format!("{schema}\n"));
 }

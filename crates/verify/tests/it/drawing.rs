@@ -1,10 +1,11 @@
 //! Tests that drawings do not mislead, on every shipped scenario and on random ones.
 
 use fastrand::Rng;
-use leaseline::Scenario;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::time::Duration;
+use leaseline_analysis::Analyze as _;
 use leaseline_draw::view::{Layers, Layout, Scene, SceneOptions, Shape, Sign, Strip, Subject, px};
+use leaseline_engine::Scenario;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::time::Duration;
 use leaseline_verify::drawing::{defects, layouts};
 use leaseline_verify::fixtures::{load, parse, versions};
 use leaseline_verify::random::{self, Coordinator};
@@ -94,13 +95,13 @@ fn a_label_survives_saving_and_must_fit_on_a_line() {
             "faults": [{ "drop": { "message": "A.acquire#1" }, "label": label }],
         })
     };
-    let scenario = leaseline::Document::from_value(file("a firewall")).unwrap().scenario;
-    let saved = leaseline::scenario::print(&scenario);
+    let scenario = leaseline_engine::Document::from_value(file("a firewall")).unwrap().scenario;
+    let saved = leaseline_engine::scenario::print(&scenario);
     assert_eq!(saved["faults"][0]["label"], "a firewall");
     assert_eq!(saved["clients"][0]["pauses"][0]["label"], "a bug");
 
     for label in ["", "two\nlines", &"long ".repeat(20)] {
-        let errors = leaseline::Document::from_value(file(label)).unwrap_err().to_string();
+        let errors = leaseline_engine::Document::from_value(file(label)).unwrap_err().to_string();
         assert!(errors.contains("faults[0].label") && errors.contains("1 to 60"), "{errors}");
     }
 }

@@ -2,9 +2,9 @@
 
 mod limits;
 
-use leaseline::model::service::System;
-use leaseline::run::compile;
-use leaseline::scenario::{Document, ErrorKind};
+use leaseline_engine::model::service::System;
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{Document, ErrorKind};
 use serde_json::{Value, json};
 
 /// The result for a valid file, in place of its errors.

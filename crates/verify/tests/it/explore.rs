@@ -2,13 +2,14 @@
 //!
 //! The explorer reruns a design with extra faults, called *moves*, to look for harm.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
-use leaseline::run::compile;
-use leaseline::scenario::{Fault, Pause, PauseStart, Scenario};
-use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::time::Duration;
-use leaseline::verdict::{FindingId, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Conclusion, Explorer, Options};
+use leaseline_engine::Rating;
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{Fault, Pause, PauseStart, Scenario};
+use leaseline_engine::sim::kernel::MessageFault;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::verdict::{FindingId, Verdict};
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };

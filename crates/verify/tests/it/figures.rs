@@ -1,12 +1,12 @@
 //! Figure files: their round trip, their errors, and whether they are fit to publish.
 
-use leaseline::Document;
-use leaseline::scenario::{ViewMode, print};
-use leaseline::sim::protocol::RequestKind;
 use leaseline_course::gallery::gallery_entry;
 use leaseline_draw::Width;
 use leaseline_draw::figure::{FigureFile, FigureSource};
 use leaseline_draw::view::Subject;
+use leaseline_engine::Document;
+use leaseline_engine::scenario::{ViewMode, print};
+use leaseline_engine::sim::protocol::RequestKind;
 use leaseline_verify::files;
 use leaseline_verify::fuzz::assert_figure_round_trips;
 use serde_json::json;

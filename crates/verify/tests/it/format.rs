@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::run::compile;
-use leaseline::scenario::{Document, Scenario, print};
 use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{Document, Scenario, print};
 use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;

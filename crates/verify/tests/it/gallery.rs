@@ -1,14 +1,14 @@
 //! Checks that every gallery scenario and variant meets its expectations.
 
-use leaseline::Run;
-use leaseline::analysis::explore::without_faults;
-use leaseline::model::resource::Check;
-use leaseline::run::{compare, compile, unmatched_faults, write_outcome};
-use leaseline::scenario::{Document, Expectation, PauseStart, Scenario};
-use leaseline::sim::protocol::Outcome::Accepted;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::verdict::Severity;
+use leaseline_analysis::explore::without_faults;
 use leaseline_course::gallery::gallery;
+use leaseline_engine::Run;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::run::{compare, compile, unmatched_faults, write_outcome};
+use leaseline_engine::scenario::{Document, Expectation, PauseStart, Scenario};
+use leaseline_engine::sim::protocol::Outcome::Accepted;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::verdict::Severity;
 use leaseline_verify::fixtures::{
     NamedDocument, Version, documents_in, gallery_document, gallery_documents, gallery_variant,
     versions,

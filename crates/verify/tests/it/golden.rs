@@ -2,9 +2,10 @@
 //!
 //! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
-use leaseline::Run;
-use leaseline::scenario::Scenario;
-use leaseline::trace::describe::plain;
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::Run;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::trace::describe::plain;
 use leaseline_verify::fixtures::{NamedDocument, gallery_documents};
 
 /// The scenarios whose list of events is part of the snapshot. They pin its wording; the

@@ -1,10 +1,10 @@
 //! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
-use leaseline::scenario::{Document, Scenario, print};
-use leaseline::sim::protocol::{ReadMode, ReplicaRole};
-use leaseline::trace::describe::plain;
-use leaseline::{Run, trace};
 use leaseline_draw::view::{Layout, Scene, px};
+use leaseline_engine::scenario::{Document, Scenario, print};
+use leaseline_engine::sim::protocol::{ReadMode, ReplicaRole};
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Run, trace};
 use leaseline_verify::fixtures::{
     NamedDocument, Version, documents_in, gallery_documents, load, versions,
 };

@@ -1,12 +1,13 @@
 //! Tests the explorer on Raft groups, with a counterexample for each leader lease assumption.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::{Budget, Clocks, Conclusion, Options};
-use leaseline::report::Report;
-use leaseline::scenario::{Document, Scenario};
-use leaseline::sim::protocol::ReadMode;
-use leaseline::verdict::{FindingId, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Clocks, Conclusion, Options};
 use leaseline_course::gallery::gallery_entry;
+use leaseline_engine::Rating;
+use leaseline_engine::report::Report;
+use leaseline_engine::scenario::{Document, Scenario};
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::verdict::{FindingId, Verdict};
 use leaseline_verify::advice::changes;
 use leaseline_verify::fixtures::{gallery_document, has_finding, load, parse, replay};
 use serde_json::json;

@@ -1,9 +1,9 @@
 //! Raft edge cases that the gallery does not cover.
 
-use leaseline::report::Report;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::GroupHistory;
-use leaseline::verdict::FindingId;
+use leaseline_engine::report::Report;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::GroupHistory;
+use leaseline_engine::verdict::FindingId;
 use leaseline_verify::fixtures::{has_finding, run};
 use serde_json::{Value, json};
 

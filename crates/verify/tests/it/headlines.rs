@@ -1,8 +1,10 @@
 //! Headlines are short, and keep names as the user typed them.
 
-use leaseline::scenario::LessonStep;
-use leaseline::trace::describe::plain;
-use leaseline::{Document, Headline, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::cause::with_causes;
+use leaseline_engine::scenario::LessonStep;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Document, Headline, Scenario};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{gallery_document, parse};
 use leaseline_verify::strategy::scenarios;
@@ -42,7 +44,7 @@ fn scenarios_of_step(document: &Document, step: &LessonStep) -> Vec<Scenario> {
 fn assert_is_short(scenario: &Scenario) {
     let run = scenario.run().expect("a valid scenario");
     let unrefined = run.report.headline.clone();
-    for headline in [unrefined, run.with_causes(scenario).report.headline] {
+    for headline in [unrefined, with_causes(run, scenario).report.headline] {
         assert!(headline.word_count() <= Headline::MAX_WORDS, "{}: {headline}", scenario.title);
     }
 }

@@ -1,12 +1,12 @@
 //! Checks that valid links cannot ask for unlimited drawing or judging.
 
-use leaseline::Document;
-use leaseline::scenario::ViewMode;
-use leaseline::scenario::link::decode;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::verdict::FindingId;
 use leaseline_course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline_draw::view::{Folding, Layout, Scene};
+use leaseline_engine::Document;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::scenario::link::decode;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::verdict::FindingId;
 use leaseline_verify::fixtures::run;
 use leaseline_verify::fuzz::{assert_draws, assert_judges};
 use leaseline_verify::{files, hostile_links};

@@ -1,7 +1,7 @@
 //! Checks the repository for forbidden strings. Each pattern is split in two so that this file does
 //! not match it.
 
-use leaseline::model::service::System;
+use leaseline_engine::model::service::System;
 use leaseline_verify::files;
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -90,18 +90,18 @@ fn no_source_file_is_too_long() {
 fn lock_services_are_named_only_in_the_service_module() {
     let names = System::ALL.iter().flat_map(|system| [system.keyword, system.name, system.title]);
     let names: Vec<_> = names.collect();
-    let source_dirs = [
-        "src",
-        "crates/core/src",
-        "crates/course/src",
-        "crates/design/src",
-        "crates/draw/src",
-        "crates/cli/src",
-    ];
+    // These crates compare the models with the real systems, which they have to name.
+    let is_exempt = |file: &str| {
+        let exempt = ["bench", "compare-raft", "conformance", "verify"];
+        exempt.iter().any(|name| file.starts_with(&format!("crates/{name}/")))
+    };
+    let mut sources = files::walk("crates");
+    sources.retain(|file| file.contains("/src/") && !is_exempt(file));
+    sources.extend(files::walk("src"));
 
     let mut violations = Vec::new();
-    for file in source_dirs.into_iter().flat_map(files::walk) {
-        if !file.ends_with(".rs") || file.starts_with("crates/core/src/model/service/") {
+    for file in sources {
+        if !file.ends_with(".rs") || file.starts_with("crates/engine/src/model/service/") {
             continue;
         }
         for (line, content) in (1..).zip(files::read(&file).lines()) {
@@ -124,7 +124,7 @@ fn no_two_public_types_of_the_engine_share_a_name() {
     let declaration =
         Regex::new(r"(?m)^ *pub (?:struct|enum|trait|type) (\w+)").expect("a valid pattern");
     let mut files_by_name = BTreeMap::new();
-    for file in files::walk("crates/core/src/") {
+    for file in ["crates/engine/src/", "crates/analysis/src/"].into_iter().flat_map(files::walk) {
         for captures in declaration.captures_iter(&files::read(&file)) {
             let name = &captures[1];
             let other = files_by_name.insert(name.to_owned(), file.clone());

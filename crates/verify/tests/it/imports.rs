@@ -1,6 +1,6 @@
 //! Enforces the layering of modules within a crate. Test code is exempt.
 //!
-//! In the core crate, a *layer* is a top-level module, or a child of one of the [`GROUPS`]. For
+//! In the engine, a *layer* is a top-level module, or a child of one of the [`GROUPS`]. For
 //! example, `trace` and `sim::kernel` are the layers `trace` and `kernel`.
 
 use leaseline_verify::files;
@@ -24,10 +24,10 @@ const BASE: [&str; 11] = [
 /// The models of the simulated processes.
 const MODELS: [&str; 4] = ["client", "service", "raft", "resource"];
 
-/// Matches the folders of the core crate whose children are layers of their own.
-const GROUPS: &str = "sim|model|analysis";
+/// Matches the folders of the engine whose children are layers of their own.
+const GROUPS: &str = "sim|model";
 
-/// Returns whether one layer of the core crate may use another.
+/// Returns whether one layer of the engine may use another.
 fn may_use(module: &str, dependency: &str) -> bool {
     if let Some(index) = BASE.iter().position(|base| *base == module) {
         return BASE[..index].contains(&dependency);
@@ -42,10 +42,7 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "report" => may_use("check", dependency) || dependency == "check",
         // A scenario knows nothing of traces and reports, and they know nothing of it.
         "scenario" => BASE.contains(&dependency) || MODELS.contains(&dependency),
-        // The rest are ordered: `run`, the three analyses, and `explore`.
-        "run" => !["cause", "guarantee", "sweep", "explore"].contains(&dependency),
-        "cause" | "guarantee" | "sweep" => dependency != "explore",
-        "explore" => true,
+        "run" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
     }
 }
@@ -153,8 +150,34 @@ fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
 }
 
 #[test]
-fn core_modules_use_only_lower_layers() {
-    assert_layers("crates/core/src/", may_use);
+fn the_engine_uses_only_lower_layers() {
+    assert_layers("crates/engine/src/", may_use);
+}
+
+#[test]
+fn only_the_search_uses_another_analysis() {
+    assert_layers("crates/analysis/src/", |module, dependency| {
+        module == "explore" && ["cause", "guarantee"].contains(&dependency)
+    });
+}
+
+/// Cargo rules out a circle, but not a shortcut such as the drawing's use of the report on a design.
+#[test]
+fn each_crate_depends_only_on_its_lower_floors() {
+    for (name, allowed) in [
+        ("engine", ""),
+        ("analysis", "engine"),
+        ("course", "analysis engine"),
+        ("design", "analysis engine"),
+        ("draw", "analysis engine"),
+        ("worker", "analysis course design engine"),
+    ] {
+        let manifest = files::read(&format!("crates/{name}/Cargo.toml"));
+        let shipped = manifest.split("[dev-dependencies]").next().unwrap_or_default();
+        let used =
+            shipped.lines().filter_map(|it| it.strip_prefix("leaseline-")?.split('.').next());
+        assert_eq!(used.collect::<Vec<_>>().join(" "), allowed, "{name}");
+    }
 }
 
 /// Asserts that each child of the module in the directory `dir` imports only from the children that
@@ -185,7 +208,7 @@ fn assert_order(dir: &str, path: &str, order: &[&str]) {
 
 #[test]
 fn the_facts_of_a_report_come_before_their_wording() {
-    const REPORT: &str = "crates/core/src/report/";
+    const REPORT: &str = "crates/engine/src/report/";
     let facts = [
         "answer",
         "warning",
@@ -208,8 +231,17 @@ fn the_facts_of_a_report_come_before_their_wording() {
     assert_order(REPORT, "report", &[&facts[..], &words].concat());
     let table = ["row", "fold", "ledger", "resource", "group"];
     assert_order(&format!("{REPORT}table/"), "report::table", &table);
-    let wording =
-        ["harm", "finding", "stop", "table", "hindrance", "outcome", "circumstance", "headline"];
+    let wording = [
+        "evidence",
+        "harm",
+        "finding",
+        "stop",
+        "table",
+        "hindrance",
+        "outcome",
+        "circumstance",
+        "headline",
+    ];
     assert_order(&format!("{REPORT}wording/"), "report::wording", &wording);
 
     for file in files::walk(REPORT) {

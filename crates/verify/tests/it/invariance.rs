@@ -2,16 +2,16 @@
 //! lock service and preset.
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, is_covered, without_faults};
-use leaseline::model::service::FaultEffect;
-use leaseline::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
-use leaseline::sim::id::{FencingToken, ProcessId};
-use leaseline::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUntil, Ttl};
-use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
-use leaseline::trace::RecordKind;
-use leaseline::trace::history::Message;
-use leaseline::verdict::FindingId;
-use leaseline::{Document, Options, Rating, Run, Scenario};
+use leaseline_analysis::explore::{Budget, Options, is_covered, without_faults};
+use leaseline_engine::model::service::FaultEffect;
+use leaseline_engine::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
+use leaseline_engine::sim::id::{FencingToken, ProcessId};
+use leaseline_engine::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUntil, Ttl};
+use leaseline_engine::sim::time::{Duration, Instant, Offset, TimeRange};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::history::Message;
+use leaseline_engine::verdict::FindingId;
+use leaseline_engine::{Document, Rating, Run, Scenario};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::explore_until_known;
 use leaseline_verify::fixtures::parse;

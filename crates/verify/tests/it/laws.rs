@@ -1,18 +1,17 @@
 //! Laws that hold for every design, checked on generated ones.
 
 use fastrand::Rng;
-use leaseline::Rating;
-use leaseline::analysis::explore::Budget;
-use leaseline::model::service::System;
-use leaseline::run::{compile, simulate};
-use leaseline::scenario::{Preset, print};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::LossCause;
-use leaseline::sim::protocol::{BeliefEnd, LeaseOverrides, Note};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::{Record, RecordKind};
-use leaseline::{Document, Options, Run, Scenario, Verdict};
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_design::assessment::Stage;
+use leaseline_engine::model::service::System;
+use leaseline_engine::run::{compile, simulate};
+use leaseline_engine::scenario::{Preset, print};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::LossCause;
+use leaseline_engine::sim::protocol::{BeliefEnd, LeaseOverrides, Note};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::{Record, RecordKind};
+use leaseline_engine::{Document, Rating, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{parse, replay, run, safety_after};
 use leaseline_verify::guarantees::random_design;
 use leaseline_verify::random::{self, Coordinator};

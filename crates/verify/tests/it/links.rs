@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::scenario::Document;
-use leaseline::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
 use leaseline_course::gallery::gallery;
+use leaseline_engine::scenario::Document;
+use leaseline_engine::scenario::link::{LinkError, MAX_LINK_LEN, decode, encode};
 use leaseline_verify::hostile_links;
 use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;

@@ -1,14 +1,14 @@
 //! Property tests for the metrics, intervals, token order and expectations of random runs.
 
-use leaseline::Run;
-use leaseline::report::{Finding, Report, ReportHeader, story};
-use leaseline::run::{Plan, compare};
-use leaseline::scenario::{self, Document, Scenario};
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::{Trace, listing};
-use leaseline::verdict::{FindingId, Metric, Verdict};
+use leaseline_engine::Run;
+use leaseline_engine::report::{Finding, Report, ReportHeader, story};
+use leaseline_engine::run::{Plan, compare};
+use leaseline_engine::scenario::{self, Document, Scenario};
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::{Trace, listing};
+use leaseline_engine::verdict::{FindingId, Metric, Verdict};
 use leaseline_verify::fixtures::{has_finding, parse};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;

@@ -1,10 +1,10 @@
 //! Names may contain spaces, punctuation and any script.
 
-use leaseline::analysis::explore::Budget;
-use leaseline::scenario::print;
-use leaseline::trace::listing;
-use leaseline::{Document, Errors};
+use leaseline_analysis::explore::Budget;
 use leaseline_course::judge::verify_lesson_with_budget;
+use leaseline_engine::scenario::print;
+use leaseline_engine::trace::listing;
+use leaseline_engine::{Document, Errors};
 use serde_json::json;
 
 const NAMES: [&str; 8] = [
@@ -54,7 +54,7 @@ fn references_resolve() {
 
 #[test]
 fn the_schema_agrees_with_the_validator() {
-    let schema = jsonschema::validator_for(&leaseline::scenario::schema()).unwrap();
+    let schema = jsonschema::validator_for(&leaseline_engine::scenario::schema()).unwrap();
     let invalid = ["", " A", "A ", "A#1", "A\nB", "A\tB"];
     for name in NAMES.into_iter().chain(invalid) {
         let file = json!({ "leaseline": 1, "clients": [{ "name": name, "steps": [] }] });

@@ -3,14 +3,14 @@
 //! A *need* is such a limit, as in "fail over within 22 s". A *figure* is the design's actual worst
 //! case. Tuning finds settings whose figures meet all needs, or else reports a conflict.
 
-use leaseline::scenario::{AvailabilityLimits, Preset, print};
-use leaseline::trace::describe::plain;
-use leaseline::{Document, Scenario};
 use leaseline_design::availability;
 use leaseline_design::availability::{
     Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
 };
 use leaseline_design::questionnaire::Work;
+use leaseline_engine::scenario::{AvailabilityLimits, Preset, print};
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Document, Scenario};
 use leaseline_verify::fixtures;
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};

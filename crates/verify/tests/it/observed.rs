@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::explore::TestedAssumption;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Note;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
-use leaseline::{Document, Options, Rating, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Options, TestedAssumption};
 use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_design::questionnaire::most_instructive;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Note;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Document, Rating, Scenario, Verdict};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::brute_force::without_faults;
 use leaseline_verify::conformance::{Recording, recorded_systems};

@@ -3,12 +3,12 @@
 //! A holder *steps down* when it gives up its lease. A *remedy* is a design change that the report
 //! proposes.
 
-use leaseline::Rating;
-use leaseline::report::Report;
-use leaseline::scenario::{Document, Scenario};
-use leaseline::verdict::FindingId;
 use leaseline_design::assessment::Fix;
 use leaseline_design::availability::{AvailabilityMetric, Design};
+use leaseline_engine::Rating;
+use leaseline_engine::report::Report;
+use leaseline_engine::scenario::{Document, Scenario};
+use leaseline_engine::verdict::FindingId;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{has_finding, parse};

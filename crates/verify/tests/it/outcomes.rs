@@ -1,9 +1,10 @@
 //! What a run says about writes that were not made, and about faults that did little or nothing.
 
-use leaseline::analysis::sweep::RunOutcome;
-use leaseline::table::Stop;
-use leaseline::trace::describe::plain;
-use leaseline::{Fate, FindingId, Run, Scenario, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::sweep::RunOutcome;
+use leaseline_engine::table::Stop;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Fate, FindingId, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{
     NamedDocument, Version, documents_in, gallery_variant, has_finding, load, parse, run, versions,
 };
@@ -50,7 +51,7 @@ fn an_outage_that_demotes_the_primary_is_degraded_at_every_length() {
     let mut scenario = load(&format!("{DIRECTORY}/primary-demoted.json")).scenario;
     for seconds in 14..=45 {
         let mut time = scenario.faults[0].time().expect("a stall has a time");
-        time.duration = Some(leaseline::Duration::from_seconds(seconds));
+        time.duration = Some(leaseline_engine::Duration::from_seconds(seconds));
         scenario.faults[0].set_time(time);
         assert!(explain(&scenario).report.is_held_up(), "{seconds} s");
     }
@@ -58,7 +59,8 @@ fn an_outage_that_demotes_the_primary_is_degraded_at_every_length() {
 
 /// Returns the bank account without a pause, as JSON.
 fn bank() -> Value {
-    let mut file = leaseline::scenario::print(&gallery_variant("two-deposits", "short pause"));
+    let mut file =
+        leaseline_engine::scenario::print(&gallery_variant("two-deposits", "short pause"));
     file["clients"][0]["pauses"] = json!([]);
     file
 }
@@ -207,7 +209,8 @@ fn a_loop_that_outlasts_the_run_counts_only_its_current_round() {
 fn no_write_is_given_up_because_the_run_is_shown_only_in_part() {
     let run = explain(&parse(&with_pause(bank(), 0, "2s", "13s")));
     for seconds in 0..20 {
-        let now = leaseline::Instant::ZERO + leaseline::Duration::from_seconds(seconds);
+        let now =
+            leaseline_engine::Instant::ZERO + leaseline_engine::Duration::from_seconds(seconds);
         let mut plan = run.plan.clone();
         plan.kernel.until = now;
         for report in [run.so_far(now).report, plan.run().report] {

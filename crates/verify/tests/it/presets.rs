@@ -1,11 +1,11 @@
 //! Tests the preset files and their translation into general settings.
 
-use leaseline::run::compile;
-use leaseline::scenario::{CodeBlock, Preset, PresetSetting, print};
-use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::Duration;
-use leaseline::{Document, Errors, Scenario};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::{CodeBlock, Preset, PresetSetting, print};
+use leaseline_engine::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::conformance::pauses::{BillingTrial, PauseResult, PauseTrial};
 use leaseline_verify::conformance::{TemplateCheck, TemplateResult};
@@ -50,10 +50,10 @@ fn warnings(scenario: &Scenario) -> String {
 #[test]
 fn every_file_is_listed_under_its_name() {
     let mut listed: Vec<_> =
-        Preset::names().iter().map(|name| format!("crates/core/presets/{name}.json")).collect();
-    listed.push("crates/core/presets/presets.in".to_owned());
+        Preset::names().iter().map(|name| format!("crates/engine/presets/{name}.json")).collect();
+    listed.push("crates/engine/presets/presets.in".to_owned());
     listed.sort();
-    assert_eq!(listed, files::walk("crates/core/presets"));
+    assert_eq!(listed, files::walk("crates/engine/presets"));
 }
 
 /// Returns the preset with the values that the library needs before it accepts `setting`.
@@ -178,7 +178,9 @@ fn a_real_setting_that_is_not_simulated_is_kept_with_a_warning() {
             );
             assert_eq!(json!(scenario)["service"]["preset"][name], "3");
             assert!(
-                leaseline::scenario::Library::new(preset).set(&format!("{name}x"), "3").is_err()
+                leaseline_engine::scenario::Library::new(preset)
+                    .set(&format!("{name}x"), "3")
+                    .is_err()
             );
         }
     }

@@ -1,10 +1,12 @@
 //! Tests the scenarios that "Check my design" builds.
 
-use leaseline::analysis::guarantee::Gap;
-use leaseline::scenario::{Fault, Library, Preset, Service};
-use leaseline::sim::protocol::Ttl;
-use leaseline::{Options, Rating, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
+use leaseline_analysis::guarantee::Gap;
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline_engine::scenario::{Fault, Library, Preset, Service};
+use leaseline_engine::sim::protocol::Ttl;
+use leaseline_engine::{Rating, Verdict};
 use leaseline_verify::fixtures::explore_until_known;
 
 fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {
@@ -74,7 +76,7 @@ fn a_protected_design_shows_its_check_at_work() {
 fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
     let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, TargetCheck::None);
     let scenario = answers.scenario().unwrap();
-    let sentence = scenario.run().unwrap().with_causes(&scenario).description();
+    let sentence = scenario.explain().unwrap().description();
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
 }
 

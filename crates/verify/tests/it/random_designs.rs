@@ -3,13 +3,14 @@
 //! A design is *covered* if the guarantee analysis finds every access guarded. A *schedule* adds
 //! pauses and faults to it. The *oracle* judges harm independently of the monitors.
 
+use leaseline_analysis::Analyze as _;
 use leaseline_design::assessment::Stage;
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::Budget;
-use leaseline::scenario::FenceOn;
-use leaseline::{Options, Rating};
+use leaseline_analysis::explore::{Budget, Options};
+use leaseline_engine::Rating;
+use leaseline_engine::scenario::FenceOn;
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{parse, run, safety_after};
 use leaseline_verify::guarantees::{

@@ -2,13 +2,14 @@
 //! `answers/`.
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Conclusion, Options, without_faults};
-use leaseline::scenario::{Fault, Scenario, print};
-use leaseline::sim::protocol::ReadMode;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::plain;
-use leaseline::verdict::{FindingId, Rating, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Budget, Conclusion, Options, without_faults};
 use leaseline_design::assessment::{Detail, assess};
+use leaseline_engine::scenario::{Fault, Scenario, print};
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::verdict::{FindingId, Rating, Verdict};
 use leaseline_verify::fixtures::{
     NamedDocument, Version, explore_until_known, gallery_document, gallery_documents,
     gallery_variant, has_finding, load, parse, replay, versions,

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::sweep::RunOutcome;
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::cause::fault_impact;
+use leaseline_analysis::sweep::RunOutcome;
 
-use leaseline::report::evidence::{Consequence, Flaw, Proof};
-use leaseline::scenario::Preset;
-use leaseline::{FindingId, Offset, Verdict};
 use leaseline_design::availability;
 use leaseline_design::availability::reason::{FigureReason, Lifetime, RenewalGap};
 use leaseline_design::questionnaire::Work;
+use leaseline_engine::report::evidence::{Consequence, Flaw, Proof};
+use leaseline_engine::scenario::Preset;
+use leaseline_engine::{FindingId, Offset, Verdict};
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{answers, load, parse, versions};
 use leaseline_verify::reasons::{
@@ -42,7 +44,8 @@ fn every_kind_of_reason_for_a_run_occurs_and_holds() {
         let run = scenario.explain().unwrap();
         check_run(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
         for path in fault_paths(&scenario) {
-            seen += &format!("{:?} ", run.fault_impact(&scenario, &path).map(|it| it.consequence));
+            seen +=
+                &format!("{:?} ", fault_impact(&run, &scenario, &path).map(|it| it.consequence));
         }
         seen.extend(run.report.causes.iter().map(|cause| format!("{:?} ", cause.proof)));
     }

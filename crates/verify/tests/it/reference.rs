@@ -17,16 +17,16 @@ pub(crate) mod waits;
 
 use std::collections::BTreeSet;
 
-use leaseline::check::IdleHolder;
-use leaseline::model::client::{OpKind, reachable};
-use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::report::{Overlap, Wait, WaitPart, WaitState};
-use leaseline::run::Plan;
-use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
-use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
-use leaseline::verdict::{Metrics, Verdict};
+use leaseline_engine::check::IdleHolder;
+use leaseline_engine::model::client::{OpKind, reachable};
+use leaseline_engine::model::resource::{Check, ResourceKind};
+use leaseline_engine::report::{Overlap, Wait, WaitPart, WaitState};
+use leaseline_engine::run::Plan;
+use leaseline_engine::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
+use leaseline_engine::sim::protocol::{Decision, MessageName, Note, Outcome};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
+use leaseline_engine::verdict::{Metrics, Verdict};
 
 /// The expected results for a run.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,10 +1,11 @@
 //! Runs the scenarios in `regressions/`, each of which once gave a wrong result.
 
-use leaseline::Rating;
-use leaseline::sim::protocol::{Payload, RaftMessage};
-use leaseline::sim::time::Instant;
-use leaseline::{Options, Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::Stage;
+use leaseline_engine::sim::protocol::{Payload, RaftMessage};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::{Rating, Run, Scenario};
 use leaseline_verify::fixtures::{NamedDocument, documents_in, load, safety_after};
 
 const DIRECTORY: &str = "crates/verify/tests/it/regressions";

@@ -1,13 +1,13 @@
 //! Tests which design changes the report offers, and what it says about them.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::{Budget, Options};
-use leaseline::model::service::System;
-use leaseline::scenario::{Document, print};
-use leaseline::trace::describe::plain;
+use leaseline_analysis::explore::{Budget, Options};
 use leaseline_course::gallery::gallery_entry;
 use leaseline_design::assessment::{Detail, Fix, assess};
 use leaseline_design::remedy::patch_between;
+use leaseline_engine::Rating;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::{Document, print};
+use leaseline_engine::trace::describe::plain;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{gallery_document, parse};

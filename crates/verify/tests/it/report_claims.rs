@@ -1,13 +1,12 @@
 //! Tests that the sentences and the code in a report are true, also for unusual designs.
 
-use leaseline::Document;
-use leaseline::Rating;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::plain;
 use leaseline_design::availability;
 use leaseline_design::availability::{AvailabilityMetric, Design, Figure, Tuning};
 use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Document, Rating};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::answers;
 

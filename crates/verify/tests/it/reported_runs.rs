@@ -1,7 +1,8 @@
 //! Runs the public bug reports in `reports/`, each with the reporter's settings and the real fix.
 
-use leaseline::trace::describe::plain;
+use leaseline_analysis::Analyze as _;
 use leaseline_design::availability;
+use leaseline_engine::trace::describe::plain;
 use leaseline_verify::fixtures::{NamedDocument, Version, documents_in, load, versions};
 
 const DIRECTORY: &str = "crates/verify/tests/it/reports";

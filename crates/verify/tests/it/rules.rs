@@ -1,16 +1,15 @@
 //! Scenarios in which two copies of one rule once disagreed. `laws.rs` generalizes several of them.
 
-use leaseline::Rating;
-use leaseline::analysis::explore::Conclusion;
-use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::scenario::Keyword as _;
-use leaseline::sim::protocol::{GrantEnd, Note};
-use leaseline::sim::time::Duration;
-use leaseline::trace::RecordKind;
-use leaseline::{Options, Run, Scenario, Verdict};
+use leaseline_analysis::explore::{Conclusion, Options};
+use leaseline_analysis::guarantee::assumption_ids;
 use leaseline_course::judge::verify_lesson;
 use leaseline_design::assessment::Stage;
 use leaseline_design::availability::{AvailabilityMetric, Design};
+use leaseline_engine::scenario::Keyword as _;
+use leaseline_engine::sim::protocol::{GrantEnd, Note};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::{Rating, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{load, parse, replay, safety_after};
 use serde_json::{Value, json};
 

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use jsonschema::Validator;
-use leaseline::scenario::{Document, print, schema};
-use leaseline::verdict::FindingId;
 use leaseline_course::gallery::gallery;
 use leaseline_course::judge::verify_lesson;
+use leaseline_engine::scenario::{Document, print, schema};
+use leaseline_engine::verdict::FindingId;
 use leaseline_verify::strategy::scenarios;
 use leaseline_verify::{cases, files, fuzz};
 use proptest::prelude::*;

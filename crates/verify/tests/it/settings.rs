@@ -9,15 +9,15 @@
 
 use std::sync::LazyLock;
 
-use leaseline::model::service::{System, SystemSetting};
-use leaseline::run::{Compiled, compile, simulate};
-use leaseline::scenario::schema;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{LeaseOverrides, Note};
-use leaseline::sim::setting::{Setting, SettingKind};
-use leaseline::sim::time::Instant;
-use leaseline::trace::{Record, RecordKind};
-use leaseline::{Document, Errors};
+use leaseline_engine::model::service::{System, SystemSetting};
+use leaseline_engine::run::{Compiled, compile, simulate};
+use leaseline_engine::scenario::schema;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{LeaseOverrides, Note};
+use leaseline_engine::sim::setting::{Setting, SettingKind};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::{Record, RecordKind};
+use leaseline_engine::{Document, Errors};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
@@ -94,7 +94,7 @@ struct Design {
     name: String,
     file: Value,
     /// The warnings that the design has before any setting is changed.
-    warnings: Vec<leaseline::Warning>,
+    warnings: Vec<leaseline_engine::Warning>,
     situations: Vec<Situation>,
 }
 

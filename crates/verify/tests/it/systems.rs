@@ -2,13 +2,13 @@
 //! `INSTA_UPDATE=always cargo test --test it systems` and review the new file in
 //! `crates/verify/tests/it/systems/`.
 
-use leaseline::Run;
-use leaseline::model::service::System;
-use leaseline::scenario::Document;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::trace::describe::plain;
-use leaseline::trace::listing;
+use leaseline_engine::Run;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::Document;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::trace::listing;
 use serde_json::json;
 
 use crate::golden::{format_report, run, snapshot_settings};

@@ -1,14 +1,14 @@
-//! The simulator agrees with `leaseline::textbook`, and both print what the course's sources do.
+//! The simulator agrees with `leaseline_engine::textbook`, and both print what the course's sources do.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use fastrand::Rng;
-use leaseline::sim::id::GrantId;
-use leaseline::sim::kernel::KernelRecordKind;
-use leaseline::sim::protocol::{DenialReason, Payload};
-use leaseline::textbook::{Denial, LockService, Storage};
-use leaseline::{FencingToken, Instant, Operation, Outcome, Reason, Run};
+use leaseline_engine::sim::id::GrantId;
+use leaseline_engine::sim::kernel::KernelRecordKind;
+use leaseline_engine::sim::protocol::{DenialReason, Payload};
+use leaseline_engine::textbook::{Denial, LockService, Storage};
+use leaseline_engine::{FencingToken, Instant, Operation, Outcome, Reason, Run};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{gallery_document, gallery_variant, run};
 use serde_json::{Value, json};
@@ -25,9 +25,9 @@ macro_rules! println {
     };
 }
 
-#[path = "../../../core/examples/fencing_tokens.rs"]
+#[path = "../../../engine/examples/fencing_tokens.rs"]
 mod fencing_tokens;
-#[path = "../../../core/examples/labs_lease.rs"]
+#[path = "../../../engine/examples/labs_lease.rs"]
 mod labs_lease;
 
 #[test]

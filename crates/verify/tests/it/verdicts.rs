@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Options, without_faults};
-use leaseline::analysis::guarantee::Breach;
-use leaseline::report::table::Status;
-use leaseline::scenario::{Client, Fault, Scenario};
-use leaseline::sim::protocol::Outcome;
-use leaseline::verdict::{FindingId, Severity};
-use leaseline::{Duration, Instant, Rating, Run, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::{Options, without_faults};
+use leaseline_analysis::guarantee::Breach;
 use leaseline_design::assessment::{Detail, assess};
+use leaseline_engine::report::table::Status;
+use leaseline_engine::scenario::{Client, Fault, Scenario};
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::verdict::{FindingId, Severity};
+use leaseline_engine::{Duration, Instant, Rating, Run, Verdict};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{load, parse, run};

@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use leaseline::check::IdleHolder;
-use leaseline::report::table::Status;
-use leaseline::report::{Fate, Headline, IdleWaiter, ReportHeader, Wait, WaitState, story};
-use leaseline::scenario::print;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::{plain, short_duration};
-use leaseline::{Run, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::check::IdleHolder;
+use leaseline_engine::report::table::Status;
+use leaseline_engine::report::{Fate, Headline, IdleWaiter, ReportHeader, Wait, WaitState, story};
+use leaseline_engine::scenario::print;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::{plain, short_duration};
+use leaseline_engine::{Run, Scenario};
 use leaseline_verify::fixtures::{NamedDocument, documents_in, load, parse};
 use leaseline_verify::reasons::{crowded_run, random_run};
 

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leaseline::analysis::sweep::RunOutcome;
-use leaseline::model::resource::ResourceKind;
-use leaseline::report::Cells;
-use leaseline::scenario::print;
-use leaseline::table::{Length, Line, Row};
-use leaseline::trace::describe::plain;
-use leaseline::{Duration, FindingId, Instant, ProcessId, Run, Scenario, Severity, Verdict};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::sweep::RunOutcome;
+use leaseline_engine::model::resource::ResourceKind;
+use leaseline_engine::report::Cells;
+use leaseline_engine::scenario::print;
+use leaseline_engine::table::{Length, Line, Row};
+use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Duration, FindingId, Instant, ProcessId, Run, Scenario, Severity, Verdict};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{load, parse, versions};

@@ -8,9 +8,9 @@ use crate::app::edit::group::move_transfer;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::process_name;
 use crate::app::edit::{EditError, FaultEdit, PauseEdit, PauseRef, not_found};
-use leaseline::scenario::{FirstClient, PauseStart, Timestamp};
-use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
-use leaseline::{Run, Scenario};
+use leaseline_engine::scenario::{FirstClient, PauseStart, Timestamp};
+use leaseline_engine::sim::time::{Duration, HORIZON, Instant, TimeRange};
+use leaseline_engine::{Run, Scenario};
 
 /// The least time for which an extended run continues after the moved event.
 const MIN_TAIL: Duration = Duration::from_seconds(2);

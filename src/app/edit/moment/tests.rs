@@ -5,7 +5,7 @@ use super::*;
 use crate::app::command::Command;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::state::{App, page};
-use leaseline::sim::id::StepId;
+use leaseline_engine::sim::id::StepId;
 
 const PAUSE: Period = Period::Pause(PauseRef { process: 0, index: 0 });
 const START: Moment = Moment::Start(PAUSE);

@@ -7,9 +7,9 @@ use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::state::App;
 use crate::ui::widgets::{click, preset_notes};
-use leaseline::model::service::System;
-use leaseline::scenario::Preset;
 use leaseline_draw::part::part;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::Preset;
 use yew::prelude::*;
 
 /// Renders the card about the current lock service. `www/system-card.js` loads its text.

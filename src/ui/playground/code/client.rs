@@ -11,9 +11,9 @@ use crate::ui::playground::fields::{Fields, Input, name_field};
 use crate::ui::playground::inspector::moment;
 use crate::ui::widgets::{Icon, TimeField, click, icon, keyword_menu, time_field};
 use crate::web;
-use leaseline::scenario::Keyword;
-use leaseline::sim::protocol::{ClockKind, InFlight};
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::Keyword;
+use leaseline_engine::sim::protocol::{ClockKind, InFlight};
+use leaseline_engine::sim::time::Duration;
 use yew::prelude::*;
 
 /// The shortest interval at which something can repeat.

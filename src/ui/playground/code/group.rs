@@ -12,9 +12,9 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::playground::fields::{Fields, Input, name_field};
 use crate::ui::widgets::{TimeField, keyword_menu, time_field};
-use leaseline::sim::protocol::ReadMode;
-use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::sim::time::Duration;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -8,9 +8,9 @@ use crate::app::edit::program::{StepPath, outline};
 use crate::app::run::ShownScenario;
 use crate::ui::widgets::{Icon, icon};
 use crate::web;
-use leaseline::scenario::{Action, Client};
 use leaseline_draw::Shared;
 use leaseline_draw::part::keyed;
+use leaseline_engine::scenario::{Action, Client};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -9,7 +9,7 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::playground::fields::{Fields, Input, amount_field, name_field};
 use crate::ui::widgets::{Choice, keyword_menu, menu};
-use leaseline::scenario::{Check, Keyword as _, ResourceKind};
+use leaseline_engine::scenario::{Check, Keyword as _, ResourceKind};
 use yew::prelude::*;
 
 pub(super) fn code(app: &App, resource: usize) -> Html {

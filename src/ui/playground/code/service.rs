@@ -11,11 +11,11 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::playground::fields::{Fields, Input, amount_field, put_duration};
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
-use leaseline::model::service::{System, SystemSetting};
-use leaseline::scenario::{Scenario, Service};
-use leaseline::sim::protocol::Ttl;
-use leaseline::sim::setting::{SettingKind, SettingType as _, SettingValue};
-use leaseline::sim::time::Duration;
+use leaseline_engine::model::service::{System, SystemSetting};
+use leaseline_engine::scenario::{Scenario, Service};
+use leaseline_engine::sim::protocol::Ttl;
+use leaseline_engine::sim::setting::{SettingKind, SettingType as _, SettingValue};
+use leaseline_engine::sim::time::Duration;
 use std::rc::Rc;
 use yew::prelude::*;
 

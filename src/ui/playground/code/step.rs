@@ -9,7 +9,7 @@ use crate::app::edit::{ClientEdit, Edit, StepEdit, ValueEdit};
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use crate::web;
-use leaseline::scenario::{
+use leaseline_engine::scenario::{
     Action, Check, CheckMethod, Condition, Else, Keyword as _, ProcessName, ResourceKind, Write,
     WriteElse,
 };

@@ -10,9 +10,9 @@ use crate::app::state::App;
 use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::{Input, text_field};
 use crate::ui::widgets::{TimeField, click, time_field};
-use leaseline::scenario::{Fault, print};
-use leaseline::sim::time::{Duration, Offset};
-use leaseline::trace::FaultInfo;
+use leaseline_engine::scenario::{Fault, print};
+use leaseline_engine::sim::time::{Duration, Offset};
+use leaseline_engine::trace::FaultInfo;
 use yew::prelude::*;
 
 /// Returns the description of the scenario's fault at `index`, unless it is a fault of a message.

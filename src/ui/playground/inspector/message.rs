@@ -10,9 +10,9 @@ use crate::app::state::App;
 use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{TimeField, click, time_field};
-use leaseline::scenario::{Action, step_path};
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::{Action, step_path};
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::Duration;
 use yew::prelude::*;
 
 /// The delay between a message and its duplicate.

@@ -8,7 +8,7 @@ use crate::app::edit::{Edit, Moment, TypedTime};
 use crate::app::run::ShownScenario;
 use crate::ui::widgets::{focused_text, mark_unit, restore_on_blur};
 use crate::web;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::sim::time::{Duration, Instant};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use crate::app::describe;
 use crate::app::edit::{Edit, MIN_PAUSE, Moment, PauseEdit, PauseRef, Period};
 use crate::app::run::ShownScenario;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
-use leaseline::scenario::{PauseCause, PauseStart, step_names};
+use leaseline_engine::scenario::{PauseCause, PauseStart, step_names};
 use yew::prelude::*;
 
 /// The start menu's value for a fixed time. Its other values are the names of steps.

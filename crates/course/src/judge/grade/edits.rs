@@ -4,8 +4,7 @@
 //! *switch* chooses among options that may each change several values. All other values are
 //! *locked*. The scenarios are compared as JSON, one JSON Pointer at a time.
 
-use leaseline::scenario::{Control, Scenario, Task, print};
-use leaseline::scenario::{describe_value, quoted};
+use leaseline_engine::scenario::{Control, Scenario, Task, describe_value, print, quoted};
 use serde_json::Value;
 
 use crate::judge::verify::pointers_overlap;

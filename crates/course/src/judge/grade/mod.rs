@@ -11,10 +11,9 @@ mod submissions;
 pub use report::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 pub use submissions::{MAX_SUBMISSIONS_BYTES, Submission, parse_submissions};
 
-use leaseline::scenario::link::{self, Attempt, Solution};
-use leaseline::scenario::quoted;
-use leaseline::scenario::{Document, Errors, LessonStep, Scenario, Span, Task};
-use leaseline::trace::describe::{capitalized, plain};
+use leaseline_engine::scenario::link::{self, Attempt, Solution};
+use leaseline_engine::scenario::{Document, Errors, LessonStep, Scenario, Span, Task, quoted};
+use leaseline_engine::trace::describe::{capitalized, plain};
 
 use crate::judge::attack::{SearchCache, attack};
 use crate::judge::{check_limits, judge};
@@ -270,11 +269,12 @@ impl Grader {
     }
 
     /// Searches a scenario once. Returns `None` if it is invalid.
-    fn search(&mut self, scenario: &Scenario) -> Option<&leaseline::Conclusion> {
+    fn search(&mut self, scenario: &Scenario) -> Option<&leaseline_analysis::explore::Conclusion> {
         if self.searches.get(scenario).is_none() {
             self.searches.insert(
                 scenario,
-                super::attack::search(scenario, leaseline::Options::default()).ok()?,
+                super::attack::search(scenario, leaseline_analysis::explore::Options::default())
+                    .ok()?,
             );
         }
         self.searches.get(scenario)

@@ -1,6 +1,6 @@
 //! The table of grades.
 
-use leaseline::sim::setting::{Keyword as _, keyword_enums};
+use leaseline_engine::sim::setting::{Keyword as _, keyword_enums};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use leaseline::scenario::Errors;
-use leaseline::scenario::link::{self, LinkError, MAX_LINK_LEN};
+use leaseline_engine::scenario::Errors;
+use leaseline_engine::scenario::link::{self, LinkError, MAX_LINK_LEN};
 
 /// The maximum size of a list of submissions, in bytes.
 pub const MAX_SUBMISSIONS_BYTES: usize = 8 << 20;
@@ -223,7 +223,7 @@ fn rejoin(link: &mut String, following: &[&str]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::scenario::Document;
+    use leaseline_engine::scenario::Document;
 
     /// Asserts the rows of `text`, in which `LINK` stands for a valid fragment, and `WRAPPED` for
     /// that fragment on three lines of a quoted email. Each expected row is a name and a link.

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::model::client::{OnDenial, OpKind};
-use leaseline::run::Plan;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{Client, Clock, ProcessName, Scenario};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::RenewedBy;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::model::client::{OnDenial, OpKind};
+use leaseline_engine::run::Plan;
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::scenario::{Client, Clock, ProcessName, Scenario};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::RenewedBy;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::availability::MICROS_PER_SECOND;
 

@@ -1,9 +1,9 @@
 //! Finds the [`FigureReason`] for each figure in its experiment. Where nothing proves one, there is none.
 
-use leaseline::scenario::{Scenario, Service};
-use leaseline::sim::protocol::{GrantEnd, LossSignal, Ttl};
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::{Scenario, Service};
+use leaseline_engine::sim::protocol::{GrantEnd, LossSignal, Ttl};
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::Duration;
 
 use super::pair::{MAX_HANDOVER_MESSAGES, Pair, holder_mut};
 use super::tolerance::Failure;

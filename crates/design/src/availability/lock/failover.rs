@@ -11,10 +11,10 @@
 //! With *client-side expiry*, the lock service never frees a crashed holder's lock. The successor
 //! watches the lock instead, and takes it once it has seen no renewal for a TTL.
 
-use leaseline::model::client::Else;
-use leaseline::scenario::{Action, Cut, Fault, Scenario};
-use leaseline::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl, Ttl};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::model::client::Else;
+use leaseline_engine::scenario::{Action, Cut, Fault, Scenario};
+use leaseline_engine::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl, Ttl};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 use crate::availability::lock::pair::{
     Finish, HOLDER, MAX_ATTEMPTS, Pair, holder_mut, open_ended, repeat,

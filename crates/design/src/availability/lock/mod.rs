@@ -9,11 +9,11 @@ mod failover;
 mod pair;
 mod tolerance;
 
-use leaseline::run::Plan;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{Network, Scenario};
-use leaseline::sim::protocol::LeaseSettings;
-use leaseline::sim::time::Duration;
+use leaseline_engine::run::Plan;
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::scenario::{Network, Scenario};
+use leaseline_engine::sim::protocol::LeaseSettings;
+use leaseline_engine::sim::time::Duration;
 
 use crate::availability::reason::{Caveat, Lifetime};
 use crate::availability::search::{Result, Runner};

@@ -2,11 +2,11 @@
 //!
 //! In every experiment, the holder is the first client and the successor is the second.
 
-use leaseline::run::compile;
-use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{Action, Client, Clock, Link, MAX_STEPS, Scenario, Step};
-use leaseline::sim::protocol::LeaseSettings;
-use leaseline::sim::time::{Duration, HORIZON, Instant};
+use leaseline_engine::run::compile;
+use leaseline_engine::scenario::defaults::lease_settings;
+use leaseline_engine::scenario::{Action, Client, Clock, Link, MAX_STEPS, Scenario, Step};
+use leaseline_engine::sim::protocol::LeaseSettings;
+use leaseline_engine::sim::time::{Duration, HORIZON, Instant};
 
 use crate::availability::lock::contender::{Contender, NodeDelay};
 use crate::availability::search::{GRAIN, Result, Runner, Unknown};

@@ -7,9 +7,9 @@
 //! - For each of them, a [`Threshold`] finds the shortest fatal duration by bisection.
 //! - [`Pair::failure`] decides whether one such [`Trial`] costs the holder its lease.
 
-use leaseline::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario, Step};
-use leaseline::sim::protocol::CountedFrom;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario, Step};
+use leaseline_engine::sim::protocol::CountedFrom;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 use crate::availability::lock::pair::{
     Finish, HOLDER, MAX_ATTEMPTS, MAX_HANDOVER_MESSAGES, Pair, holder_mut, open_ended,

@@ -1,6 +1,6 @@
 //! The round durations that a person would configure, and a search among them.
 
-use leaseline::sim::time::{Duration, HORIZON};
+use leaseline_engine::sim::time::{Duration, HORIZON};
 
 const MILLISECOND: Duration = Duration::from_millis(1);
 const SECOND: Duration = Duration::from_seconds(1);

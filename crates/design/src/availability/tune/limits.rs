@@ -1,9 +1,10 @@
 //! The rules that changed settings must obey. None of them needs a simulation.
 
-use leaseline::scenario::{Scenario, Service};
-use leaseline::sim::protocol::{CountedFrom, LeaseSettings, Ttl};
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::{capitalized, short_duration, with_article};
+use leaseline_analysis::Analyze as _;
+use leaseline_engine::scenario::{Scenario, Service};
+use leaseline_engine::sim::protocol::{CountedFrom, LeaseSettings, Ttl};
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::{capitalized, short_duration, with_article};
 
 use crate::availability::lock::LockDesign;
 use crate::availability::{Design, Kind, with_explicit_end};

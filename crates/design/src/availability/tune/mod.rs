@@ -9,8 +9,8 @@ mod settings;
 mod solver;
 mod wording;
 
-use leaseline::scenario::{AvailabilityLimits, CodeBlock, Errors, Scenario};
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::{AvailabilityLimits, CodeBlock, Errors, Scenario};
+use leaseline_engine::sim::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::availability;

@@ -3,13 +3,13 @@
 
 use std::cmp::Ordering;
 
-use leaseline::model::service::MIN_HOLD;
-use leaseline::scenario::defaults::{HEARTBEAT, lease_settings};
-use leaseline::scenario::{Client, Library, PresetSetting, Scenario, parse_duration};
-use leaseline::sim::protocol::Ttl;
-use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::short_duration;
+use leaseline_engine::model::service::MIN_HOLD;
+use leaseline_engine::scenario::defaults::{HEARTBEAT, lease_settings};
+use leaseline_engine::scenario::{Client, Library, PresetSetting, Scenario, parse_duration};
+use leaseline_engine::sim::protocol::Ttl;
+use leaseline_engine::sim::setting::SettingValue;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::short_duration;
 
 use crate::availability::tune::limits::ttl_phrase;
 use crate::availability::{Design, MICROS_PER_MILLI, scaled};

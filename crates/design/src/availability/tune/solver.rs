@@ -13,8 +13,8 @@
 
 use std::ops::Range;
 
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::Duration;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::time::Duration;
 
 use crate::availability::search::Runner;
 use crate::availability::switch::Switch;

@@ -1,8 +1,8 @@
 //! The sentences of proposals and conflicts.
 
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::Duration;
-use leaseline::trace::describe::{capitalized, list, short_duration};
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::time::Duration;
+use leaseline_engine::trace::describe::{capitalized, list, short_duration};
 
 use crate::availability::tune::limits::{Refusal, server_subject, ttl_name};
 use crate::availability::tune::settings::{Change, overridden};

@@ -3,13 +3,13 @@
 //! A *knob* is the draggable handle of a [`Slider`]. Its event gives it a position on the time
 //! axis, and the event's [`Motion`] converts a new position back into a value.
 
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::kernel::{Thread, readings_at};
-use leaseline::sim::protocol::{
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::kernel::{Thread, readings_at};
+use leaseline_engine::sim::protocol::{
     CountedFrom, GrantEnd, LossSignal, Note, Outcome, Payload, RequestKind,
 };
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{Grant, History};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::history::{Grant, History};
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::px::{Area, Px};

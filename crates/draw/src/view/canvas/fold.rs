@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::report::Report;
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::kernel::LossCause;
-use leaseline::sim::protocol::{Outcome, Payload, RequestKind};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{History, Message, Operation};
-use leaseline::trace::{Record, Trace};
+use leaseline_engine::report::Report;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::kernel::LossCause;
+use leaseline_engine::sim::protocol::{Outcome, Payload, RequestKind};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::history::{History, Message, Operation};
+use leaseline_engine::trace::{Record, Trace};
 
 use crate::view::geometry::shape::Sign;
 

@@ -16,13 +16,13 @@ use crate::view::scene::Caption;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use leaseline::Run;
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::history::{History, Message, Operation, StepStart};
-use leaseline::trace::{MessageFaultInfo, Role, RunInfo, StepInfo, describe};
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::history::{History, Message, Operation, StepStart};
+use leaseline_engine::trace::{MessageFaultInfo, Role, RunInfo, StepInfo, describe};
 
 use crate::view::canvas::anchor::{Rail, RateBar};
 use crate::view::canvas::heading::Heading;

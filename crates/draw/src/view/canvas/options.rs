@@ -1,9 +1,9 @@
 //! What a caller can add to a drawing, or leave out of it.
 
-use leaseline::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::Instant;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::Instant;
 
 use crate::view::geometry::px::Px;
 use crate::view::interaction::control::{Emphasis, Slider};

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::describe;
-use leaseline::trace::history::Message;
+use leaseline_engine::sim::id::{FencingToken, ProcessId, RecordId};
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::describe;
+use leaseline_engine::trace::history::Message;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::layout::Folding;

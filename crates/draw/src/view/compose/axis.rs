@@ -1,7 +1,7 @@
 //! The time axis and the playhead's chip.
 
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::{AXIS_TO_BASELINE, Frame};

@@ -2,9 +2,9 @@
 //!
 //! A live figure has its header and its footer in the same places.
 
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::typeset;
-use leaseline::{Run, Verdict};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::typeset;
+use leaseline_engine::{Run, Verdict};
 
 use crate::view::compose::summary::{self, Summary};
 use crate::view::geometry::labels::{Label, Tone};

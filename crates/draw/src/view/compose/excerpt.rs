@@ -3,11 +3,11 @@
 //! The limit counts the events that get shapes of their own. A long run that consists mostly of
 //! renewals, denials or heartbeats is still drawn in full, because those are folded or thinned out.
 
-use leaseline::Run;
-use leaseline::sim::id::RecordId;
-use leaseline::sim::protocol::{Note, Payload, RaftNote};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::{Record, RecordKind, describe};
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::protocol::{Note, Payload, RaftNote};
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::{Record, RecordKind, describe};
 
 use crate::view::canvas::Canvas;
 use crate::view::canvas::fold::{FoldKind, Folds};

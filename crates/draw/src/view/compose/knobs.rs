@@ -4,7 +4,7 @@
 //! large knob is either a *ring* around the thing that it moves, or a *solid* pill at the end of a
 //! bar.
 
-use leaseline::trace::Role;
+use leaseline_engine::trace::Role;
 
 use crate::view::canvas::anchor::{self, Event};
 use crate::view::canvas::options::SwitchSlot;

@@ -13,11 +13,11 @@ pub(super) mod widescreen;
 
 use std::rc::Rc;
 
-use leaseline::Run;
-use leaseline::report::Report;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::{RunInfo, Trace, describe};
+use leaseline_engine::Run;
+use leaseline_engine::report::Report;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::{RunInfo, Trace, describe};
 
 use crate::view::compose::excerpt::Notice;
 

@@ -1,8 +1,8 @@
 //! Draws the [`Strip`] below the time axis.
 
-use leaseline::analysis::sweep::{OutcomeClass, RunOutcome, Stretch};
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::describe::{self};
+use leaseline_analysis::sweep::{OutcomeClass, RunOutcome, Stretch};
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::describe::{self};
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;

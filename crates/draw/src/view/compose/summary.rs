@@ -3,14 +3,14 @@
 //! Each kind of data has its own wording: a balance, effects that should happen once, a register of
 //! text, a log, and the register of a Raft group.
 
-use leaseline::Run;
-use leaseline::model::resource::Numeric;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::{self, capitalized};
-use leaseline::trace::history::{GroupHistory, Operation};
+use leaseline_engine::Run;
+use leaseline_engine::model::resource::Numeric;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::{self, capitalized};
+use leaseline_engine::trace::history::{GroupHistory, Operation};
 
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::{Label, Tone};

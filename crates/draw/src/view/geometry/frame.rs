@@ -1,7 +1,7 @@
 //! The coordinate system of a scene.
 
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe::TimeFormat;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe::TimeFormat;
 
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, Label, Tone};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};

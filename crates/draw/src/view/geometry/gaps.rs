@@ -3,8 +3,8 @@
 //! A laptop that sleeps for half an hour would squeeze the rest of its run into a few pixels. Such
 //! an interval becomes a *gap*, which takes only a small, fixed part of the axis.
 
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 const MAX_GAPS: usize = 4;
 /// The margin at each end of a gap, as a divisor of the time that is not collapsed.

@@ -1,8 +1,8 @@
 //! The size and level of detail of a drawing.
 
-use leaseline::Run;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::time::TimeRange;
+use leaseline_engine::Run;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::time::TimeRange;
 
 /// The settings for laying out a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

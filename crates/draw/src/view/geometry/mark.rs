@@ -1,7 +1,7 @@
 //! Marks, which are the things that labels describe, and the spacing of symbols.
 
-use leaseline::sim::id::RecordId;
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::time::Instant;
 
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::px::{Area, Point, Px, px};

@@ -1,7 +1,7 @@
 //! Chooses the dimensions of a drawing from its width and its content.
 
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::describe::TimeFormat;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::describe::TimeFormat;
 
 use crate::view::geometry::frame::NARROW_WIDTH;
 use crate::view::geometry::gaps::Gaps;

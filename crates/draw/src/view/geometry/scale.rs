@@ -4,7 +4,7 @@
 
 use crate::view::geometry::gaps::Gaps;
 use crate::view::geometry::px::Px;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 /// A mapping between true time and coordinates along the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

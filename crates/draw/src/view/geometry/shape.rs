@@ -5,12 +5,12 @@
 
 use std::fmt;
 
-use leaseline::report::Report;
-use leaseline::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
-use leaseline::sim::protocol::{MessageName, Outcome};
-use leaseline::sim::time::Instant;
-use leaseline::table::{Row, Status};
-use leaseline::trace::history::Operation;
+use leaseline_engine::report::Report;
+use leaseline_engine::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
+use leaseline_engine::sim::protocol::{MessageName, Outcome};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::table::{Row, Status};
+use leaseline_engine::trace::history::Operation;
 
 use crate::view::geometry::labels::Label;
 use crate::view::geometry::px::{Area, Point, Px};

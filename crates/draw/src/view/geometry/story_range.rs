@@ -1,8 +1,8 @@
 //! The part of a run that the time axis shows.
 
-use leaseline::sim::protocol::GrantEnd;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::{Run, Verdict};
+use leaseline_engine::sim::protocol::GrantEnd;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::{Run, Verdict};
 
 /// The room after the last event, as a divisor of the time until that event.
 const MARGIN_DIVISOR: u64 = 6;
@@ -74,7 +74,7 @@ pub fn last_event(run: &Run) -> Option<Instant> {
 
 #[cfg(test)]
 mod tests {
-    use leaseline::Document;
+    use leaseline_engine::Document;
 
     use super::*;
 

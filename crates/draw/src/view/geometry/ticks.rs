@@ -4,8 +4,8 @@
 //! unit, which depends on the length of the visible range.
 
 use crate::view::geometry::scale::TimeScale;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::describe::{self, TimeFormat};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::describe::{self, TimeFormat};
 
 /// One tick of the time axis.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +135,7 @@ fn format_base_60(count: u64) -> String {
 mod tests {
     use super::*;
     use crate::view::geometry::px::{Px, px};
-    use leaseline::sim::time::TimeRange;
+    use leaseline_engine::sim::time::TimeRange;
 
     /// Returns the tick labels of an axis that covers `micros` and is `pixels` long.
     fn numbers(micros: u64, pixels: i32) -> Vec<String> {

@@ -4,11 +4,11 @@
 //! [`Knob`] at the event that the value determines, such as the end of a lease for the TTL. The
 //! knob converts pointer positions and key presses back into values.
 
-use leaseline::Run;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{GrantEnd, MessageName};
-use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
-use leaseline::trace::describe::{self, short_duration};
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::{GrantEnd, MessageName};
+use leaseline_engine::sim::time::{Duration, Instant, Offset, TimeRange};
+use leaseline_engine::trace::describe::{self, short_duration};
 
 use crate::view::geometry::px::{Area, Point, Px};
 use crate::view::geometry::scale::TimeScale;

@@ -4,9 +4,9 @@
 //! independent of the tick marks on the axis. An item's start never moves past its end.
 
 use crate::view::geometry::scale::snap;
-use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 /// An item that can be selected and dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

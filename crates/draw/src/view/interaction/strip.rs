@@ -4,14 +4,14 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stretch, Sweep};
-use leaseline::run::Extent;
-use leaseline::scenario::Fault;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RunInfo;
-use leaseline::trace::describe::{self, TimeFormat};
-use leaseline::{Run, Scenario};
+use leaseline_analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stretch, Sweep};
+use leaseline_engine::run::Extent;
+use leaseline_engine::scenario::Fault;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RunInfo;
+use leaseline_engine::trace::describe::{self, TimeFormat};
+use leaseline_engine::{Run, Scenario};
 
 use crate::view::geometry::story_range::story_range;
 use crate::view::interaction::control::lease_countdown_start;
@@ -222,8 +222,8 @@ pub(crate) fn stretch_clause(stretch: &Stretch, time: TimeFormat) -> String {
 
 #[cfg(test)]
 mod tests {
-    use leaseline::Document;
     use leaseline_course::gallery::gallery_entry;
+    use leaseline_engine::Document;
 
     use super::*;
 

@@ -1,9 +1,9 @@
 //! Clocks that jump, run at the wrong rate or show the wrong time.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::describe;
-use leaseline::trace::history::ClockJump;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::describe;
+use leaseline_engine::trace::history::ClockJump;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::labels::Tone;

@@ -4,11 +4,11 @@
 //! them, in one of three ways: a symbol for a crash or shutdown, a line for a fault that takes no
 //! time, and a box for one that lasts.
 
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::Note;
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::history::FaultSpan;
-use leaseline::trace::{FaultInfo, Role, SlowLink, describe};
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::Note;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::history::FaultSpan;
+use leaseline_engine::trace::{FaultInfo, Role, SlowLink, describe};
 
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};

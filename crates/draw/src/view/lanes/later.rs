@@ -3,7 +3,7 @@
 //! The axis stays as it is until the pointer leaves. Meanwhile, each client's most important write out
 //! there leaves its sign in the right margin.
 
-use leaseline::report::table::Row;
+use leaseline_engine::report::table::Row;
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::Tone;

@@ -10,7 +10,7 @@ pub(super) mod raft;
 pub(super) mod resource;
 pub(super) mod unsent;
 
-use leaseline::sim::id::ProcessId;
+use leaseline_engine::sim::id::ProcessId;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::px::{Px, Span};

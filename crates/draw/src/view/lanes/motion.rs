@@ -3,11 +3,11 @@
 //! During playback the run is cut off at the present instant, [`Frame::now`]. Outside of playback
 //! there is no such instant, and this module draws nothing.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{Outcome, Payload};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe;
-use leaseline::trace::history::Message;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{Outcome, Payload};
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe;
+use leaseline_engine::trace::history::Message;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;

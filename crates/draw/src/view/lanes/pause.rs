@@ -2,12 +2,12 @@
 //!
 //! A pause is a hatched *block* on its process's line, with a handle for dragging it.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::RequestKind;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{Message, PauseSpan};
-use leaseline::trace::{PauseInfo, describe};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::history::{Message, PauseSpan};
+use leaseline_engine::trace::{PauseInfo, describe};
 
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};

@@ -3,9 +3,9 @@
 //! The writes that share a reason get one: the dashed stub of an arrow, where their fate was settled.
 //! The mark is gray, because no harm was done.
 
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::{Fate, MissingWrites};
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::{Fate, MissingWrites};
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, LabelRequest, Tone};

@@ -1,8 +1,8 @@
 //! The places at which items are grabbed.
 
-use leaseline::sim::id::RecordId;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::px::{Area, Point, Px, Span, px};

@@ -9,9 +9,9 @@ pub use handle::Handle;
 
 use std::rc::Rc;
 
-use leaseline::report::table::Row;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::MessageName;
+use leaseline_engine::report::table::Row;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::MessageName;
 
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::Label;

@@ -1,6 +1,6 @@
 //! A drag along an empty stretch of a lane, which draws something new there.
 
-use leaseline::sim::time::{Instant, TimeRange};
+use leaseline_engine::sim::time::{Instant, TimeRange};
 
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, Label, Tone};
 use crate::view::geometry::mark::Outline;

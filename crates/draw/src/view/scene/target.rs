@@ -3,9 +3,9 @@
 //! What can be seen at a point comes first. The invisible margins that make small things easier to
 //! hit come later, so that they never take a press away from something that is plainly there.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::time::Instant;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::time::Instant;
 
 use crate::view::geometry::mark::Outline;
 use crate::view::geometry::px::{Area, Point, Px, Span, px};

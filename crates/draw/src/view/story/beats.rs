@@ -4,17 +4,17 @@
 //! event that could be told as a [`Candidate`] with a [`Rank`]. [`find`] then keeps the most
 //! important ones.
 
-use leaseline::Run;
-use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{GrantEnd, Outcome, ReadMode};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{self, EventFormatter};
-use leaseline::trace::history::{
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::{FencingToken, ProcessId, RecordId};
+use leaseline_engine::sim::kernel::Thread;
+use leaseline_engine::sim::protocol::{GrantEnd, Outcome, ReadMode};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::describe::{self, EventFormatter};
+use leaseline_engine::trace::history::{
     Grant, GrantEnding, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
 };
-use leaseline::trace::{FaultInfo, Record, RecordKind, RunInfo};
+use leaseline_engine::trace::{FaultInfo, Record, RecordKind, RunInfo};
 
 use super::Beat;
 

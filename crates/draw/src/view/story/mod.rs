@@ -9,9 +9,9 @@ pub(super) mod slides;
 #[cfg(test)]
 mod tests;
 
-use leaseline::Run;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::Run;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 use beats::Tokens;
 

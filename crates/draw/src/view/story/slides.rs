@@ -4,8 +4,8 @@
 
 use std::rc::Rc;
 
-use leaseline::Run;
-use leaseline::sim::time::Instant;
+use leaseline_engine::Run;
+use leaseline_engine::sim::time::Instant;
 
 use crate::view::compose::summary::{self, Summary};
 use crate::view::geometry::labels::{Label, Tone};
@@ -108,7 +108,7 @@ mod tests {
     use crate::Width;
     use crate::view::Layers;
     use crate::view::tests::{gallery_run, paused_holder, unfenced_paused_holder};
-    use leaseline::scenario::ViewMode;
+    use leaseline_engine::scenario::ViewMode;
 
     /// Returns the text that lies below the lanes, in the order that it was drawn.
     fn text_below_lanes(scene: &Scene) -> String {

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::Run;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline_engine::Run;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use super::Story;
 use crate::view::canvas::options::SceneOptions;

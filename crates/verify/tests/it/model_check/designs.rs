@@ -1,7 +1,7 @@
 //! The designs in the table of `docs/reference/guarantees.md`. Each row changes the same basic
 //! design, in which three clients acquire the lock, read and write.
 
-use leaseline::{Document, Scenario};
+use leaseline_engine::{Document, Scenario};
 use serde_json::{Value, json};
 
 use super::model::{Fault, Lock};

@@ -8,12 +8,13 @@
 mod designs;
 mod model;
 
-use leaseline::analysis::guarantee::Breach;
-use leaseline::model::service::{System, SystemSetting};
-use leaseline::scenario::Check;
-use leaseline::sim::protocol::{ReadMode, SafetyRule};
-use leaseline::sim::setting::{SettingKind, SettingValue};
-use leaseline::{Document, Scenario};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::guarantee::Breach;
+use leaseline_engine::model::service::{System, SystemSetting};
+use leaseline_engine::scenario::Check;
+use leaseline_engine::sim::protocol::{ReadMode, SafetyRule};
+use leaseline_engine::sim::setting::{SettingKind, SettingValue};
+use leaseline_engine::{Document, Scenario};
 use leaseline_verify::files;
 use serde_json::json;
 

@@ -12,14 +12,16 @@
 
 use std::num::NonZeroU32;
 
-use leaseline::Scenario;
-use leaseline::model::client::{ClientSettings, OpKind, TokenChoice, WriteElse, WriteOp};
-use leaseline::model::resource::{ResourceKind, ResourceMachine, ResourceSettings};
-use leaseline::run::compile;
-use leaseline::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
-use leaseline::sim::kernel::Readings;
-use leaseline::sim::protocol::{Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest};
-use leaseline::sim::time::{Duration, LocalTime};
+use leaseline_engine::Scenario;
+use leaseline_engine::model::client::{ClientSettings, OpKind, TokenChoice, WriteElse, WriteOp};
+use leaseline_engine::model::resource::{ResourceKind, ResourceMachine, ResourceSettings};
+use leaseline_engine::run::compile;
+use leaseline_engine::sim::id::{FencingToken, GrantId, ProcessId, ResourceId};
+use leaseline_engine::sim::kernel::Readings;
+use leaseline_engine::sim::protocol::{
+    Membership, OnLoss, Outcome, Payload, RenewalMode, WriteRequest,
+};
+use leaseline_engine::sim::time::{Duration, LocalTime};
 use stateright::{Checker as _, Model, Property};
 
 const HOLDERS: usize = 3;

@@ -1,8 +1,8 @@
 //! Whether a run's faults could have affected its work.
 
-use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::protocol::{MessageName, Note};
-use leaseline::trace::RecordKind;
+use leaseline_engine::sim::kernel::MessageFault;
+use leaseline_engine::sim::protocol::{MessageName, Note};
+use leaseline_engine::trace::RecordKind;
 
 use super::Checker;
 

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::model::client::{Op, OpKind, WriteElse, WriteOp};
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::FaultKind;
-use leaseline::sim::protocol::{ExitCause, MessageName, Note, OnLoss, Outcome, Payload, SkipCause};
-use leaseline::trace::{Job, RecordKind};
+use leaseline_engine::model::client::{Op, OpKind, WriteElse, WriteOp};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::FaultKind;
+use leaseline_engine::sim::protocol::{
+    ExitCause, MessageName, Note, OnLoss, Outcome, Payload, SkipCause,
+};
+use leaseline_engine::trace::{Job, RecordKind};
 
 use super::{Checker, Operation};
 

@@ -1,13 +1,15 @@
 //! Computes the waits of a run and their states from its raw records, by looking back from each one.
 
-use leaseline::check::{IdleHolder, Termination};
-use leaseline::report::{IdleWaiter, Wait, WaitPart, WaitState};
-use leaseline::run::Plan;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::{Hop, Thread};
-use leaseline::sim::protocol::{BeliefEnd, ExitCause, MessageName, Note, Payload, RequestKind};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Record, RecordKind};
+use leaseline_engine::check::{IdleHolder, Termination};
+use leaseline_engine::report::{IdleWaiter, Wait, WaitPart, WaitState};
+use leaseline_engine::run::Plan;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::{Hop, Thread};
+use leaseline_engine::sim::protocol::{
+    BeliefEnd, ExitCause, MessageName, Note, Payload, RequestKind,
+};
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::{Record, RecordKind};
 
 /// The waits of a run that ends at `end`.
 pub(crate) fn waits(plan: &Plan, records: &[Record], end: Instant) -> Vec<Wait> {

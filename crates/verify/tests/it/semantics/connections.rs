@@ -1,11 +1,11 @@
 //! Retransmission, refused connections and backoff.
 
-use leaseline::Run;
-use leaseline::run::compile;
-use leaseline::sim::protocol::{Note, RequestError};
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::RecordKind;
 use leaseline_design::availability::{AvailabilityMetric, Design, FigureValue};
+use leaseline_engine::Run;
+use leaseline_engine::run::compile;
+use leaseline_engine::sim::protocol::{Note, RequestError};
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::RecordKind;
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 

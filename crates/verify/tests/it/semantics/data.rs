@@ -2,10 +2,10 @@
 //!
 //! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
-use leaseline::model::resource::ResourceKind;
-use leaseline::report::Report;
-use leaseline::scenario::Document;
-use leaseline::sim::time::Instant;
+use leaseline_engine::model::resource::ResourceKind;
+use leaseline_engine::report::Report;
+use leaseline_engine::scenario::Document;
+use leaseline_engine::sim::time::Instant;
 use serde_json::{Value, json};
 
 use super::assert_scenario;

@@ -1,6 +1,6 @@
 //! The default end of a run, and runs that are cut off.
 
-use leaseline::report::Report;
+use leaseline_engine::report::Report;
 use leaseline_verify::fixtures;
 use serde_json::{Value, json};
 

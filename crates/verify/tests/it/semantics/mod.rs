@@ -17,10 +17,10 @@ mod sessions;
 mod shutdowns;
 mod transactions;
 
-use leaseline::Run;
-use leaseline::report::Report;
-use leaseline::run::compare;
-use leaseline::scenario::Document;
+use leaseline_engine::Run;
+use leaseline_engine::report::Report;
+use leaseline_engine::run::compare;
+use leaseline_engine::scenario::Document;
 use serde_json::{Value, json};
 
 /// Runs a scenario, asserts that it meets its `expect` block, and returns the report.

@@ -1,7 +1,9 @@
 //! Repeats with `every` that take the lock: jobs on a schedule.
 
-use leaseline::{Options, Rating};
+use leaseline_analysis::Analyze as _;
+use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::Stage;
+use leaseline_engine::Rating;
 use leaseline_verify::fixtures::{explore_until_known, parse, safety_after};
 use serde_json::{Value, json};
 

@@ -2,11 +2,11 @@
 //!
 //! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
-use leaseline::Report;
-use leaseline::scenario::Document;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::SessionState;
+use leaseline_engine::Report;
+use leaseline_engine::scenario::Document;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::SessionState;
 use serde_json::{Value, json};
 
 use super::assert_scenario;

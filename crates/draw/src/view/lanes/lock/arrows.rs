@@ -7,16 +7,15 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::model::resource::Check;
-use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::protocol::{GrantEnd, MessageName, Outcome, Payload, RequestKind};
-use leaseline::trace::history::{Balance, History, Message, Operation};
-use leaseline::trace::{Role, describe};
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::sim::kernel::MessageFault;
+use leaseline_engine::sim::protocol::{GrantEnd, MessageName, Outcome, Payload, RequestKind};
+use leaseline_engine::trace::history::{Balance, History, Message, Operation};
+use leaseline_engine::trace::{Role, describe};
 
 use super::{ProgramTrack, leases};
-use crate::view::canvas::Fallback;
 use crate::view::canvas::series::{Band, Member};
-use crate::view::canvas::{Canvas, Priority};
+use crate::view::canvas::{Canvas, Fallback, Priority};
 use crate::view::geometry::labels::{Anchor, Label, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Outline};
 use crate::view::geometry::metrics::Room;

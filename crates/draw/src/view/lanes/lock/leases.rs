@@ -3,12 +3,12 @@
 //! A *knob* is the handle that edits a setting such as the TTL. This module sets the *rails*, the
 //! lines along which those knobs slide.
 
-use leaseline::Run;
-use leaseline::sim::protocol::{GrantEnd, RequestKind};
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{self, short_duration};
-use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
+use leaseline_engine::Run;
+use leaseline_engine::sim::protocol::{GrantEnd, RequestKind};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::describe::{self, short_duration};
+use leaseline_engine::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
 use crate::view::canvas::anchor::has_unused_ttl;
 use crate::view::canvas::heading::Heading;

@@ -3,12 +3,12 @@
 //! An arrow runs from the sender's lane at the time of sending to the recipient's lane at the time
 //! of arrival. In the CSS classes, `m` is the shaft of any message, and `op` marks a read or write.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::protocol::{Payload, RequestKind};
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe::{self, EventFormatter};
-use leaseline::trace::history::Message;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::MessageFault;
+use leaseline_engine::sim::protocol::{Payload, RequestKind};
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::{self, EventFormatter};
+use leaseline_engine::trace::history::Message;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;

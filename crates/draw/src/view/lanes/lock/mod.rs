@@ -17,9 +17,9 @@ mod service;
 mod tests;
 mod traffic;
 
-use leaseline::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::trace::describe;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::trace::describe;
 
 use crate::view::canvas::Canvas;
 use crate::view::canvas::options::SceneOptions;

@@ -1,12 +1,12 @@
 //! The servers of a lock service. If a grant needs a quorum, as in Redlock, each server gets a thin
 //! row below the lock's bar that shows whose key it has.
 
-use leaseline::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::GrantEnd;
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::Role;
-use leaseline::trace::history::Grant;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::GrantEnd;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::Role;
+use leaseline_engine::trace::history::Grant;
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, Label, Tone};

@@ -1,6 +1,6 @@
 //! The time during which a client holds a read that is out of date, and then writes from it.
 
-use leaseline::sim::time::TimeRange;
+use leaseline_engine::sim::time::TimeRange;
 
 use super::ProgramTrack;
 use crate::view::canvas::{Canvas, Fallback, Priority};

@@ -10,7 +10,7 @@ use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::lanes::resource::ResourceTrack;
-use leaseline::trace::describe;
+use leaseline_engine::trace::describe;
 
 /// Shades each overlap between the lines of its clients.
 pub(super) fn draw(

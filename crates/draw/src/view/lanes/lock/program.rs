@@ -3,19 +3,18 @@
 //! Consecutive steps that look alike merge into one *stretch* of the line. Checks of the lease,
 //! deadlines and exits are marks on top of it.
 
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::{
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::{
     BeliefEnd, CountedFrom, ExitCause, GrantEnd, LossSignal, Note, RequestKind, RoundSkip,
 };
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::{BeliefPart, ClientNote, StepStart};
-use leaseline::trace::{RecordKind, describe};
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::history::{BeliefPart, ClientNote, StepStart};
+use leaseline_engine::trace::{RecordKind, describe};
 
 use super::{ProgramTrack, draw_measure};
-use crate::view::canvas::Remark;
 use crate::view::canvas::heading::Heading;
-use crate::view::canvas::{Canvas, Priority};
+use crate::view::canvas::{Canvas, Priority, Remark};
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};

@@ -2,10 +2,10 @@
 
 use crate::view::geometry::labels::Anchor;
 use crate::view::geometry::size;
-use leaseline::sim::protocol::GrantEnd;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::{Grant, GrantEnding};
-use leaseline::trace::{RunInfo, describe};
+use leaseline_engine::sim::protocol::GrantEnd;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::history::{Grant, GrantEnding};
+use leaseline_engine::trace::{RunInfo, describe};
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;

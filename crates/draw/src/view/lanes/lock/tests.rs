@@ -1,13 +1,13 @@
 //! The timeline of lock scenarios.
 
-use leaseline::Run;
-use leaseline::model::resource::Check;
-use leaseline::model::service::System;
-use leaseline::scenario::ViewMode;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{MessageName, RequestKind};
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::describe::service_heading;
+use leaseline_engine::Run;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::model::service::System;
+use leaseline_engine::scenario::ViewMode;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::describe::service_heading;
 
 use crate::view::canvas::options::SceneOptions;
 use crate::view::geometry::layout::{Folding, Layout};

@@ -14,10 +14,10 @@ use crate::view::geometry::mark::{MarkKind, Outline};
 use crate::view::geometry::px::{Area, Px, Span, px};
 use crate::view::geometry::shape::{Appearance, Arrow, Subject};
 use crate::view::geometry::size;
-use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::protocol::{MessageName, Payload, RequestKind};
-use leaseline::trace::history::Message;
-use leaseline::trace::{Role, describe};
+use leaseline_engine::sim::kernel::MessageFault;
+use leaseline_engine::sim::protocol::{MessageName, Payload, RequestKind};
+use leaseline_engine::trace::history::Message;
+use leaseline_engine::trace::{Role, describe};
 use std::collections::BTreeMap;
 
 /// A request with its immediate response, or a message that the lock service sends later.

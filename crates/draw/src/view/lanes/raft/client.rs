@@ -7,8 +7,8 @@ use crate::view::geometry::px::{Point, Px, Span};
 use crate::view::geometry::size;
 use crate::view::lanes::pause;
 use crate::view::scene::Handle;
-use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::time::TimeRange;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::time::TimeRange;
 use std::collections::BTreeMap;
 
 /// Begins a client's lane, with its pauses and steps.

@@ -4,11 +4,11 @@
 //! A majority of those promises backs the leader's lease. Only the last lease and promises before
 //! the change of leader are drawn in full; the earlier ones merge into pale bars.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::ReadMode;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{duration, list, percent};
-use leaseline::trace::history::{LeaseSpan, Promise};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::ReadMode;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::describe::{duration, list, percent};
+use leaseline_engine::trace::history::{LeaseSpan, Promise};
 
 use super::{Tracks, draw_bar, label_beside, peer_arrow};
 use crate::view::canvas::{BAR_TEXT_INDENT, Canvas, Priority};

@@ -1,8 +1,8 @@
 //! Assigns the faults of a Raft group to the lanes of its clients and replicas.
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Hop;
-use leaseline::trace::Role;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::kernel::Hop;
+use leaseline_engine::trace::Role;
 
 use super::{Replica, Row};
 use crate::view::canvas::Canvas;

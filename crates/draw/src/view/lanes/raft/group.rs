@@ -1,14 +1,13 @@
 //! The rows of a Raft group, and the parts of its history that they show.
 
 use super::clocks::MILLION;
-use leaseline::Run;
-use leaseline::report::LeaderChange;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::GroupInfo;
-use leaseline::trace::history::RegisterOperation;
-use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
+use leaseline_engine::Run;
+use leaseline_engine::report::LeaderChange;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::GroupInfo;
+use leaseline_engine::trace::history::{GroupHistory, Promise, RegisterOperation, RoleSpan};
 
 use crate::view::geometry::px::{Px, Span};
 use crate::view::geometry::shape::Appearance;

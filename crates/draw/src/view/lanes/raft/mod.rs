@@ -17,10 +17,10 @@ mod terms;
 mod tests;
 mod traffic;
 
-use leaseline::Run;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::GroupInfo;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::GroupInfo;
 
 use crate::view::canvas::heading::Heading;
 use crate::view::canvas::options::{LeaseBars, SceneOptions};

@@ -1,7 +1,7 @@
 //! What interrupts a replica's role: pauses, crashes and leader transfers.
 
-use leaseline::sim::time::TimeRange;
-use leaseline::trace::history::RoleSpan;
+use leaseline_engine::sim::time::TimeRange;
+use leaseline_engine::trace::history::RoleSpan;
 
 use super::{Group, Replica};
 use crate::view::canvas::{Canvas, Priority};

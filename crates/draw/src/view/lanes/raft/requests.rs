@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe::{self, capitalized, duration};
-use leaseline::trace::history::{History, Message, Operation, RegisterOperation};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::MessageName;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe::{self, capitalized, duration};
+use leaseline_engine::trace::history::{History, Message, Operation, RegisterOperation};
 
 use super::{
     ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label_mark_beside, peer_arrow,

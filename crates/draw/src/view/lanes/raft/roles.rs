@@ -4,9 +4,9 @@
 //! the bar mark the rounds of heartbeats that the replica sends.
 
 use crate::view::geometry::px::Px;
-use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::RoleSpan;
+use leaseline_engine::sim::protocol::{Payload, RaftMessage, ReplicaRole};
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::history::RoleSpan;
 
 use super::{LABEL_GAP, draw_bar, label_beside, size, terms};
 use crate::view::canvas::{Canvas, Priority};

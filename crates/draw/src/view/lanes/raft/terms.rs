@@ -4,10 +4,10 @@
 //! token. So each follower gets a *fence* on top of its bar, which rises when it learns of a newer
 //! term. The old leader's first `AppendEntries` message after that, a *stale append*, runs into it.
 
-use leaseline::sim::protocol::{Payload, RaftMessage};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe::duration;
-use leaseline::trace::history::{History, Message, RoleSpan};
+use leaseline_engine::sim::protocol::{Payload, RaftMessage};
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe::duration;
+use leaseline_engine::trace::history::{History, Message, RoleSpan};
 
 use super::{Tracks, facing_edge, label_beside, peer_arrow};
 use crate::view::canvas::{Canvas, Priority};

@@ -1,8 +1,8 @@
 //! The timeline of the gallery's Raft groups.
 
-use leaseline::Run;
-use leaseline::scenario::ViewMode;
 use leaseline_course::gallery::gallery_entry;
+use leaseline_engine::Run;
+use leaseline_engine::scenario::ViewMode;
 use serde_json::{Value, json};
 
 use crate::view::canvas::options::{LeaseBars, SceneOptions};

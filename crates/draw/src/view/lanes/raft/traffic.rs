@@ -8,8 +8,8 @@ use crate::view::geometry::layout::Folding;
 use crate::view::geometry::mark::{MarkKind, Outline};
 use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::size;
-use leaseline::sim::protocol::{Payload, RaftMessage};
-use leaseline::trace::history::Message;
+use leaseline_engine::sim::protocol::{Payload, RaftMessage};
+use leaseline_engine::trace::history::Message;
 
 /// Messages between two replicas that say the same, of which only the first is drawn.
 struct Fold<'a> {

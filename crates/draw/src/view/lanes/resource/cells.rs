@@ -3,11 +3,11 @@
 //! Each accepted write starts a new *version*, and each version is one cell in its writer's color.
 //! Most of the code finds a way to fit a value into a cell that may be very short.
 
-use leaseline::model::resource::Check;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::describe;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::describe;
 
 use super::omissions::Omissions;
 use super::writes;

@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::Run;
-use leaseline::model::client::OpKind;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{self, capitalized};
-use leaseline::trace::history::Operation;
+use leaseline_engine::Run;
+use leaseline_engine::model::client::OpKind;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
+use leaseline_engine::trace::describe::{self, capitalized};
+use leaseline_engine::trace::history::Operation;
 
 use super::writes;
 use crate::view::canvas::{Canvas, Priority};

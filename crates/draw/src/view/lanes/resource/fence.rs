@@ -4,10 +4,10 @@
 //! Writes with a lower token are rejected. The fence is a line of steps, with one *level* for each
 //! token. The area between that line and the *floor* of the chart is hatched.
 
-use leaseline::sim::id::FencingToken;
-use leaseline::sim::protocol::Reason;
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::Operation;
+use leaseline_engine::sim::id::FencingToken;
+use leaseline_engine::sim::protocol::Reason;
+use leaseline_engine::sim::time::{Instant, TimeRange};
+use leaseline_engine::trace::history::Operation;
 
 use super::ResourceTrack;
 use crate::view::canvas::{Canvas, Priority};

@@ -3,9 +3,9 @@
 //! Each distinct token has one *level*. Levels are spaced by rank, because real tokens can jump by
 //! thousands and only their order matters.
 
-use leaseline::Run;
-use leaseline::sim::id::{FencingToken, ProcessId};
-use leaseline::sim::sort::SortCompact as _;
+use leaseline_engine::Run;
+use leaseline_engine::sim::id::{FencingToken, ProcessId};
+use leaseline_engine::sim::sort::SortCompact as _;
 
 use super::writes;
 use crate::view::geometry::layout::Layout;

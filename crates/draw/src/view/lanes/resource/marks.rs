@@ -3,11 +3,11 @@
 //! A sign stands where its arrow meets the resource's lane, and has a short label beside it.
 //! [`Signs`] keeps signs from covering each other.
 
-use leaseline::report::Harm;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{Outcome, Reason};
-use leaseline::trace::history::Operation;
-use leaseline::verdict::FindingId;
+use leaseline_engine::report::Harm;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::{Outcome, Reason};
+use leaseline_engine::trace::history::Operation;
+use leaseline_engine::verdict::FindingId;
 
 use super::fence::LOWER_SIDE;
 use super::{DataDisplay, ResourceTrack};

@@ -13,13 +13,13 @@ pub(crate) mod omissions;
 #[cfg(test)]
 mod tests;
 
-use leaseline::Run;
-use leaseline::model::resource::Check;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::history::{History, Operation};
-use leaseline::trace::{RunInfo, describe};
-use leaseline::verdict::FindingId;
+use leaseline_engine::Run;
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::trace::history::{History, Operation};
+use leaseline_engine::trace::{RunInfo, describe};
+use leaseline_engine::verdict::FindingId;
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::frame::NARROW_WIDTH;

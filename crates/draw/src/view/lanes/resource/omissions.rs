@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
-use leaseline::sim::time::Instant;
-use leaseline::trace::describe;
-use leaseline::trace::history::Operation;
-use leaseline::{MissingWrites, Run};
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe;
+use leaseline_engine::trace::history::Operation;
+use leaseline_engine::{MissingWrites, Run};
 
 use super::writes;
 

@@ -1,6 +1,6 @@
 //! Tests of the data in resource lanes and of its summary.
 
-use leaseline::Run;
+use leaseline_engine::Run;
 
 use crate::view::canvas::options::SceneOptions;
 use crate::view::compose::summary::Summary;

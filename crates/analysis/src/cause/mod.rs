@@ -1,0 +1,322 @@
+//! Finds the faults and settings that cause a run's problem, by rerunning the scenario without them.
+//! The faults behind a wait are read from the record instead.
+//!
+//! The *problem* is what the headline complains of. A *suspect* is a fault or setting that may have
+//! caused it. [`Search::is_to_blame`] has the rule for a fault. Each risky setting is replaced with a
+//! safer value, one at a time.
+
+mod effects;
+mod faults;
+mod program;
+mod rerun;
+mod settings;
+
+pub use effects::fault_impact;
+
+use crate::cause::faults::{Incident, IncidentKind};
+use crate::cause::rerun::Reruns;
+use leaseline_engine::check::RawFinding;
+use leaseline_engine::report::evidence::Proof;
+use leaseline_engine::report::{Cause, CauseKind, MissingWrites, Problem, Warning, main_causes};
+use leaseline_engine::run::Run;
+use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::sort::SortCompact as _;
+use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::{Role, RunInfo};
+use leaseline_engine::verdict::{FindingId, Severity, Verdict};
+
+/// A setting that a headline blames.
+#[derive(Clone, Debug)]
+pub struct BlamedSetting {
+    /// Its key in the scenario, such as `grace_period`.
+    pub key: &'static str,
+    /// The scenario with a safer value, in which the problem is gone.
+    pub repaired: Scenario,
+}
+
+/// Returns the key of the setting that the headline blames, or `clock` for a wrong clock.
+pub fn blamed_key(run: &Run) -> Option<&'static str> {
+    main_causes(&run.report.causes).pop()?.key
+}
+
+/// Returns the run's main cause, if [`with_causes`] has found that to be a setting.
+pub fn blamed_setting(run: &Run) -> Option<BlamedSetting> {
+    let cause = main_causes(&run.report.causes).pop()?;
+    let Some(Proof::Setting { repair, .. }) = cause.proof else { return None };
+    Some(BlamedSetting { key: cause.key?, repaired: run.repairs[repair].clone() })
+}
+
+/// Fills in the report's causes, and gives the most telling cause as the headline's
+/// reason. Warns about each fault that never happened. `scenario` must be the scenario that
+/// produced `run`.
+#[must_use]
+pub fn with_causes(mut run: Run, scenario: &Scenario) -> Run {
+    // Removing a fault must not move the default end of the run.
+    let scenario = &Scenario { until: Some(run.plan.until()), ..scenario.clone() };
+    let faults = faults::suspects(scenario, &run);
+    let unused = faults.iter().filter(|fault| !fault.has_started());
+    run.warnings.extend(unused.filter_map(Suspect::warning));
+    let Some(problem) = run.report.problem() else { return run };
+
+    let mut search = Search::new(&run, problem);
+    let explained = run.report.recorded_causes();
+    let mut causes = match explained {
+        Some(records) => search.recorded_faults(&faults, records),
+        None => search.blame_faults(scenario, &faults),
+    };
+    // Almost any setting can shift an overlap that does no harm.
+    if let Some(finding) = search.finding.filter(|it| it.id != FindingId::Overlap) {
+        let is_fault_free = explained.is_none() && search.is_fault_free(scenario, &faults, &causes);
+        let suspects = settings::suspects(scenario, &run, &finding, is_fault_free);
+        causes.extend(search.try_settings(scenario, suspects));
+        let is_unexplained = is_fault_free && !causes.iter().any(Cause::is_necessary);
+        causes.extend(search.blame_programs(scenario, is_unexplained));
+    }
+
+    let Search { reruns, repairs, .. } = search;
+    run.report.set_causes(&run.plan.run_info, causes);
+    run.report.has_untested_causes = reruns.has_reached_limit;
+    run.repairs = repairs;
+    run
+}
+
+/// A possible cause, with the edit that takes it out of the scenario.
+struct Suspect {
+    cause: Cause,
+    /// The start of a fault. Settings apply from time zero.
+    at: Instant,
+    remove: Box<dyn Fn(&mut Scenario)>,
+    /// `None` for a setting, and for a clock that is wrong throughout the run.
+    incident: Option<Incident>,
+}
+
+impl Suspect {
+    fn new(cause: Cause, at: Instant, remove: impl Fn(&mut Scenario) + 'static) -> Self {
+        Self { cause, at, remove: Box::new(remove), incident: None }
+    }
+
+    fn with_incident(self, incident: Incident) -> Self {
+        Self { incident: Some(incident), ..self }
+    }
+
+    fn records(&self) -> &[RecordId] {
+        self.incident.as_ref().map_or(&[], |incident| &incident.records)
+    }
+
+    fn has_started(&self) -> bool {
+        self.incident.as_ref().is_none_or(|incident| incident.has_started)
+    }
+
+    /// Returns the warning about a pause that never started. Other faults have one from the
+    /// compiler, or from [`unmatched_faults`](leaseline_engine::run::unmatched_faults).
+    fn warning(&self) -> Option<Warning> {
+        self.incident.as_ref().filter(|incident| incident.kind == IncidentKind::Pause)?;
+        let message = "has no effect: the pause does not happen in this run".to_owned();
+        Some(Warning { path: self.cause.path.clone(), message })
+    }
+
+    /// Returns whether it happens to a client or to the network, rather than to a clock, the lock
+    /// service or a resource.
+    fn is_ordinary(&self, run_info: &RunInfo) -> bool {
+        self.incident.as_ref().is_some_and(|incident| match incident.kind {
+            IncidentKind::Pause | IncidentKind::Termination => {
+                incident.process.is_some_and(|it| run_info.role(it) == Role::Client)
+            }
+            IncidentKind::Network => true,
+            IncidentKind::Other => false,
+        })
+    }
+}
+
+/// Returns a scenario without the `faults` whose index `is_removed` accepts.
+fn without(
+    scenario: &Scenario,
+    faults: &[Suspect],
+    is_removed: impl Fn(usize) -> bool,
+) -> Scenario {
+    let mut trial = scenario.clone();
+    // Remove from the back, so that the indexes of the other faults stay valid.
+    for (_, fault) in faults.iter().enumerate().rev().filter(|(index, _)| is_removed(*index)) {
+        (fault.remove)(&mut trial);
+    }
+    trial
+}
+
+/// Measures the problem in variations of a scenario.
+struct Search<'a> {
+    run: &'a Run,
+    /// The problem in the original run, unless it is a missing write.
+    finding: Option<RawFinding>,
+    /// The size of the problem: the number of findings, or the longest wait in microseconds.
+    size: u64,
+    reruns: Reruns,
+    repairs: Vec<Scenario>,
+}
+
+impl<'a> Search<'a> {
+    fn new(run: &'a Run, problem: Problem) -> Self {
+        let finding = if let Problem::Finding(finding) = problem { Some(finding) } else { None };
+        let similar = run.report.findings.iter().filter(|other| {
+            finding.is_some_and(|finding| {
+                other.id == finding.id
+                    && (!is_client_specific(&finding)
+                        || finding.clients.iter().eq(other.clients.clone()))
+            })
+        });
+        Self {
+            finding,
+            size: problem_size(similar.map(|other| other.duration)),
+            run,
+            reruns: Reruns::new(run),
+            repairs: Vec::new(),
+        }
+    }
+
+    /// Returns the size of the problem in `scenario`, or `None` if the scenario is invalid or
+    /// cannot be run to its end within the limits.
+    fn measure(&mut self, scenario: &Scenario) -> Option<u64> {
+        let finding = &self.finding?;
+        let similar = self.reruns.findings(scenario)?.iter().filter(|other| {
+            other.id == finding.id
+                && (!is_client_specific(finding) || other.clients == finding.clients)
+        });
+        Some(problem_size(similar.map(|other| other.duration)))
+    }
+
+    /// Returns whether a rerun's `size` means that a setting fixes the problem. A wait has to be at
+    /// least a quarter shorter.
+    fn is_resolved(&self, size: u64) -> bool {
+        size == 0 || (self.finding.as_ref().is_some_and(is_wait) && size <= self.size / 4 * 3)
+    }
+
+    /// Returns whether the problem is gone in `scenario`, or `None` if that is not known.
+    fn is_gone(&mut self, scenario: &Scenario) -> Option<bool> {
+        if self.finding.is_some() {
+            return Some(self.measure(scenario)? == 0);
+        }
+        let is_same = |one: &MissingWrites, other: &MissingWrites| {
+            one.client == other.client && one.numbers == other.numbers && one.stop == other.stop
+        };
+        let remaining = self.reruns.run(scenario)?.report.missing_writes;
+        let mut failures = self.run.report.missing_writes.iter().filter(|it| it.is_failure());
+        Some(!failures.any(|failure| {
+            remaining.iter().any(|other| other.fate == failure.fate && is_same(failure, other))
+        }))
+    }
+
+    /// Returns whether `scenario` has the same outcome, or `None` if that is not known.
+    fn recurs(&mut self, scenario: &Scenario) -> Option<bool> {
+        let original = &self.run.report;
+        let rerun = self.reruns.run(scenario)?.report;
+        Some(original.has_same_outcome(&rerun))
+    }
+
+    fn does_harm(&mut self, scenario: &Scenario) -> Option<bool> {
+        Some(self.reruns.findings(scenario)?.iter().any(|it| it.id.severity() == Severity::Harm))
+    }
+
+    /// Returns whether the fault at `index` is a cause, or `None` if that is not known.
+    ///
+    /// Any fault must be necessary. A fault of a client or the network must also be enough on its
+    /// own, because nearly every one shifts the rest of a run, and so must any cause of missing writes.
+    /// Harm counts whoever the victim is.
+    fn is_to_blame(
+        &mut self,
+        scenario: &Scenario,
+        faults: &[Suspect],
+        index: usize,
+    ) -> Option<bool> {
+        let rest = without(scenario, faults, |other| other == index);
+        if self.finding.is_some() && !faults[index].is_ordinary(&self.run.plan.run_info) {
+            return self.is_gone(&rest);
+        }
+        // A clock that is wrong throughout the run belongs to its setting.
+        let is_other = |other: usize| other != index && faults[other].incident.is_some();
+        let is_alone = !(0..faults.len()).any(is_other);
+        let alone = || without(scenario, faults, is_other);
+        Some(if self.run.report.verdict == Verdict::Harmful {
+            !self.does_harm(&rest)? && (is_alone || self.does_harm(&alone())?)
+        } else {
+            self.is_gone(&rest)? && (is_alone || self.recurs(&alone())?)
+        })
+    }
+
+    /// Returns the faults that are causes, in chronological order.
+    fn blame_faults(&mut self, scenario: &Scenario, faults: &[Suspect]) -> Vec<Cause> {
+        let started = (0..faults.len()).filter(|index| faults[*index].has_started());
+        let indexes =
+            started.filter(|index| self.is_to_blame(scenario, faults, *index) == Some(true));
+        let blamed = indexes.map(|index| &faults[index]).collect();
+        self.confirm(blamed, &Proof::Fault)
+    }
+
+    /// Returns the faults that begin with one of these `records`, in chronological order.
+    fn recorded_faults(&self, faults: &[Suspect], records: &[RecordId]) -> Vec<Cause> {
+        let is_recorded = |fault: &&Suspect| fault.records().iter().any(|it| records.contains(it));
+        self.confirm(faults.iter().filter(is_recorded).collect(), &Proof::Recorded)
+    }
+
+    fn confirm(&self, mut faults: Vec<&Suspect>, proof: &Proof) -> Vec<Cause> {
+        faults.sort_compact_by_key(|fault| fault.at);
+        let confirm = |fault: &Suspect| Cause {
+            proof: Some(proof.clone()),
+            is_ordinary: fault.is_ordinary(&self.run.plan.run_info),
+            process: fault.incident.as_ref().and_then(|incident| incident.process),
+            records: fault.records().to_vec(),
+            ..fault.cause.clone()
+        };
+        faults.into_iter().map(confirm).collect()
+    }
+
+    /// Returns whether the problem occurs without any of the faults, of which none is `blamed`.
+    fn is_fault_free(&mut self, scenario: &Scenario, faults: &[Suspect], blamed: &[Cause]) -> bool {
+        blamed.is_empty() && self.is_gone(&without(scenario, faults, |_| true)) == Some(false)
+    }
+
+    /// Returns the settings without which the problem disappears or happens at most half as often.
+    fn try_settings(&mut self, scenario: &Scenario, settings: Vec<Suspect>) -> Vec<Cause> {
+        let confirm = |Suspect { cause, remove, .. }| {
+            let finding = self.finding?;
+            let mut trial = scenario.clone();
+            remove(&mut trial);
+            let kind = match self.measure(&trial)? {
+                size if self.is_resolved(size) => cause.kind,
+                size if size <= self.size / 2 => CauseKind::Aggravating,
+                _ => return None,
+            };
+            let proof = Proof::Setting {
+                finding: finding.id,
+                client: finding.clients.iter().next().filter(|_| is_client_specific(&finding)),
+                repair: self.repairs.len(),
+            };
+            self.repairs.push(trial);
+            Some(Cause { kind, proof: Some(proof), ..cause })
+        };
+        settings.into_iter().filter_map(confirm).collect()
+    }
+}
+
+/// Returns whether a finding lasts for some time. Harm happens at one instant instead.
+fn is_wait(finding: &RawFinding) -> bool {
+    finding.duration.is_some()
+}
+
+/// Returns whether the same kind of finding about another client is a different problem. A lost
+/// update or a duplicate is the same problem whichever client comes second.
+fn is_client_specific(finding: &RawFinding) -> bool {
+    finding.id == FindingId::StaleWriteAccepted
+}
+
+/// Returns the longest of the findings' durations in microseconds, or the number of findings if
+/// they are instantaneous.
+fn problem_size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
+    let mut size = 0;
+    for duration in durations {
+        match duration {
+            Some(wait) => size = wait.micros().max(size),
+            None => size += 1,
+        }
+    }
+    size
+}

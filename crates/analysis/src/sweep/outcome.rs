@@ -1,0 +1,225 @@
+//! Sorts runs into the few classes that a sweep tells apart.
+
+use serde::{Deserialize, Serialize};
+
+use leaseline_engine::check::ClientSet;
+use leaseline_engine::report::Fate;
+use leaseline_engine::run::Run;
+use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::sim::protocol::Outcome;
+use leaseline_engine::trace::{Role, describe};
+use leaseline_engine::verdict::{FindingId, Verdict};
+
+/// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum OutcomeClass {
+    /// The run is harmful.
+    Harm,
+    /// A write was rejected, lost or never sent.
+    Stopped,
+    /// A write was accepted after its lease had ended, or two clients held the lock.
+    Late,
+    /// The run is harmless, but makes no progress.
+    NoProgress,
+    /// The run ended before the fate of some write was known.
+    Unfinished,
+    /// None of the above.
+    Fine,
+}
+
+/// The class of a run, and a few words on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunOutcome {
+    /// The class.
+    pub class: OutcomeClass,
+    /// A clause in the present tense, such as "A's write is rejected".
+    pub label: String,
+    /// A word or two for where the label does not fit, such as "rejected".
+    pub short_label: String,
+}
+
+impl RunOutcome {
+    /// Classifies a run. Returns `None` if it reached the record limit before it did any harm.
+    ///
+    /// `subject` is the process that the reader is asking about. A short label names no client only
+    /// if it is about that one.
+    pub fn of(run: &Run, subject: Option<ProcessId>) -> Option<Self> {
+        let report = &run.report;
+        let writes = &report.history.writes;
+        let outcome = |class, label: &str, short_label: &str| {
+            Some(Self { class, label: label.to_owned(), short_label: short_label.to_owned() })
+        };
+        let about = |class, client: ProcessId, label: &str, short_label: &str| {
+            let name = run.name(client);
+            let prefix = if Some(client) == subject { "" } else { &format!("{name}: ") };
+            outcome(class, label, &format!("{prefix}{short_label}"))
+        };
+        let stopped = |client: ProcessId, fate: &str| {
+            about(
+                OutcomeClass::Stopped,
+                client,
+                &format!("{}'s write is {fate}", run.name(client)),
+                fate,
+            )
+        };
+
+        if report.verdict == Verdict::Harmful {
+            let harm = report.harms.iter().map(|harm| harm.finding).max();
+            // A half-done job is the only harm that no single read or write does.
+            let [label, short_label] = harm_labels(run, harm.unwrap_or(FindingId::HalfDone));
+            return outcome(OutcomeClass::Harm, label, short_label);
+        }
+        if report.history.is_truncated {
+            return None;
+        }
+
+        let mut skipped = writes.iter().filter(|write| write.outcome == Outcome::Deduplicated);
+        if let Some(write) = skipped.find(|write| report.is_key_collision(write.record)) {
+            return stopped(write.client, "wrongly skipped");
+        }
+        let mut failed = ClientSet::EMPTY;
+        report.history.failed_writes().for_each(|write| failed.insert(write.client));
+        match Vec::from_iter(failed.iter())[..] {
+            [] => {}
+            [client] => return stopped(client, "rejected"),
+            ref clients => return Some(Self::rejection(run, clients, subject)),
+        }
+        if let Some(missing) = report.missing_writes.iter().find(|it| it.is_failure()) {
+            let client = missing.client;
+            let has_only_waited = report.history.grants.iter().all(|it| it.client != client)
+                && report.history.outages_of(client).next().is_none()
+                && report.history.clients[client.index()].program_end.is_none();
+            if has_only_waited && missing.fate == Fate::NeverSent && report.history.group.is_none()
+            {
+                let label = format!("{} never gets the lock", run.name(client));
+                return about(OutcomeClass::Stopped, client, &label, "no lock");
+            }
+            let fate = if missing.fate == Fate::Lost { "dropped" } else { "never sent" };
+            return stopped(missing.client, fate);
+        }
+        if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
+            let client = run.name(write.client);
+            return if report.history.was_redone(write) {
+                let label = format!("{client}'s write is rejected, then redone");
+                about(OutcomeClass::Stopped, write.client, &label, "redone")
+            } else {
+                let label = format!("a repeat of {client}'s write is rejected");
+                about(OutcomeClass::Stopped, write.client, &label, "repeat rejected")
+            };
+        }
+        if let Some(write) = writes.iter().find(|it| it.late && it.outcome == Outcome::Accepted) {
+            let label = format!("{}'s write is late, but accepted", run.name(write.client));
+            return about(OutcomeClass::Late, write.client, &label, "late");
+        }
+
+        let has = |id| report.has_finding(id);
+        let held_up =
+            |label: &str, short_label| outcome(OutcomeClass::NoProgress, label, short_label);
+        let is_unfinished = report.cut_off_clause.is_some()
+            || report
+                .missing_writes
+                .iter()
+                .any(|it| matches!(it.fate, Fate::InFlight | Fate::NotSentYet));
+        match report.progress {
+            false if has(FindingId::WorkStopped) => held_up("the work stops", "stops"),
+            false if has(FindingId::NeedlessStepDown) => {
+                held_up("the holder steps down", "steps down")
+            }
+            false => held_up("no harm, but a long delay", "delay"),
+            _ if is_unfinished => {
+                outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "unknown")
+            }
+            _ if let Some(label) = writes_label(run) => outcome(OutcomeClass::Fine, label, "fine"),
+            _ if has(FindingId::Overlap) && report.history.group.is_none() => {
+                outcome(OutcomeClass::Late, "two clients hold the lock", "two holders")
+            }
+            _ => outcome(OutcomeClass::Fine, "nothing goes wrong", "fine"),
+        }
+    }
+
+    /// Describes a run in which writes by several `clients` are rejected for good.
+    fn rejection(run: &Run, clients: &[ProcessId], subject: Option<ProcessId>) -> Self {
+        let others = clients.iter().filter(|client| Some(**client) != subject);
+        let others: Vec<_> = others.map(|client| run.name(*client)).collect();
+        let count = others.len();
+        let subject = subject.filter(|it| run.plan.run_info.role(*it) == Role::Client);
+        let (label, short_label) = match subject.map(|it| (run.name(it), clients.contains(&it))) {
+            Some((name, true)) => {
+                let others =
+                    if let [only] = others[..] { only } else { &format!("{count} others") };
+                (
+                    format!("writes by {name} and {others} are rejected"),
+                    format!("{name} + {count} rejected"),
+                )
+            }
+            Some((_, false)) => (
+                format!("writes by {} are rejected", describe::clients(&others)),
+                format!("{count} others rejected"),
+            ),
+            None => (
+                format!("writes by {} are rejected", describe::clients(&others)),
+                format!("{count} rejected"),
+            ),
+        };
+        Self { class: OutcomeClass::Stopped, label, short_label }
+    }
+}
+
+/// Says what the lost updates did to the first number that they leave wrong.
+fn loss_labels(run: &Run) -> Option<[&'static str; 2]> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    info.numeric.iter().find_map(|(&resource, numeric)| {
+        if history.oversale(info, resource, history.end).is_some() {
+            return Some(if numeric.is_money() {
+                ["too much is withdrawn", "overdrawn"]
+            } else {
+                ["too many are sold", "oversold"]
+            });
+        }
+        let last = history.balances(resource).pop().filter(|_| numeric.is_money())?;
+        match last.expected - last.actual {
+            0 => None,
+            1.. => Some(["money is lost", "loss"]),
+            _ => Some(["the balance is too high", "too high"]),
+        }
+    })
+}
+
+/// Sums up the writes of a run without failures, if there is anything to say about them.
+fn writes_label(run: &Run) -> Option<&'static str> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    if info.resources().any(|resource| history.oversale(info, resource, history.end).is_some()) {
+        return Some("the count goes below zero");
+    }
+    let mut deposits = Vec::new();
+    for (client, program) in info.clients().zip(&info.programs) {
+        deposits.extend(program.writes.iter().map(|write| info.deposit(client, write.n)));
+    }
+    let are_deposits = deposits.iter().all(Option::is_some);
+    Some(match deposits.len() {
+        _ if !run.report.missing_writes.is_empty() => return None,
+        _ if history.first_skip().is_some() => return None,
+        0 | 1 => return None,
+        _ if history.writes.iter().any(|it| it.outcome == Outcome::Deduplicated) => {
+            "repeats are skipped"
+        }
+        2 if are_deposits => "both deposits land",
+        2 => "both writes land",
+        _ if are_deposits => "all deposits land",
+        _ => "all writes land",
+    })
+}
+
+/// Returns the label and the short label of a harm.
+fn harm_labels(run: &Run, finding: FindingId) -> [&'static str; 2] {
+    match finding {
+        FindingId::LostUpdate => loss_labels(run).unwrap_or(["an update is lost", "loss"]),
+        FindingId::DuplicateEffect => ["work is done twice", "twice"],
+        FindingId::HalfDone => ["a job is left half done", "half done"],
+        FindingId::StaleRead => ["a read is stale", "stale"],
+        FindingId::WrittenWithoutLock => ["a write lacks the lock", "no lock"],
+        _ => ["a stale write is accepted", "stale"],
+    }
+}
