@@ -22,9 +22,9 @@ pub fn fault_impact(run: &Run, scenario: &Scenario, path: &str) -> Option<FaultI
     // Removing a fault must not move the default end of the run.
     let mut trial = Scenario { until: Some(run.plan.until()), ..scenario.clone() };
     let suspect = faults::suspects(&trial, run).into_iter().find(|it| it.cause.path == path)?;
-    let incident = suspect.incident.as_ref()?;
-    let noun = format!("the {}", incident.noun);
-    if !incident.has_started {
+    let occurrence = suspect.occurrence.as_ref()?;
+    let noun = format!("the {}", occurrence.noun);
+    if !occurrence.has_started {
         let text = describe::sentence(run_info, &format!("{noun} does not happen in this run"));
         return Some(FaultImpact { text, consequence: None });
     }
@@ -33,14 +33,14 @@ pub fn fault_impact(run: &Run, scenario: &Scenario, path: &str) -> Option<FaultI
     let rerun = Reruns::new(run).run(&trial).filter(|_| !run.report.history.is_truncated);
     let consequence = rerun.map(|rerun| {
         let actual = Outcomes::new(&run.report);
-        difference(&actual, &Outcomes::new(&rerun.report), incident.process)
+        difference(&actual, &Outcomes::new(&rerun.report), occurrence.process)
     });
     let clause = match consequence {
         Some(consequence) => consequence.clause(run_info, &noun),
         None => format!("the run is too large to test it without {noun}"),
     };
 
-    let paused = incident.process.filter(|_| incident.kind == faults::IncidentKind::Pause);
+    let paused = occurrence.process.filter(|_| occurrence.kind == faults::OccurrenceKind::Pause);
     let idleness = paused.and_then(|client| {
         let state = run.report.history.idle_state(client, suspect.at)?;
         Some(state.pause_clause(run_info.name(client)))

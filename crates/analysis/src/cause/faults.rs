@@ -15,8 +15,8 @@ use leaseline_engine::trace::history::PauseSpan;
 use leaseline_engine::trace::{RecordKind, Role, RunInfo};
 
 /// A pause or a fault that happens at some point of a run, unlike the drift of a clock.
-pub(super) struct Incident {
-    pub(super) kind: IncidentKind,
+pub(super) struct Occurrence {
+    pub(super) kind: OccurrenceKind,
     /// The word for it, such as "pause".
     pub(super) noun: &'static str,
     /// The client or Raft replica that it affects, if there is just one.
@@ -27,7 +27,7 @@ pub(super) struct Incident {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum IncidentKind {
+pub(super) enum OccurrenceKind {
     Pause,
     /// A crash or a shutdown.
     Termination,
@@ -36,9 +36,9 @@ pub(super) enum IncidentKind {
     Other,
 }
 
-impl Incident {
-    /// Creates an incident that has started, without a process or records.
-    const fn new(kind: IncidentKind, noun: &'static str) -> Self {
+impl Occurrence {
+    /// Creates an occurrence that has started, without a process or records.
+    const fn new(kind: OccurrenceKind, noun: &'static str) -> Self {
         Self { kind, noun, process: None, has_started: true, records: Vec::new() }
     }
 }
@@ -102,20 +102,20 @@ fn fault_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
         let Some(Event { at, subject, predicate }) = describe_fault(scenario, run, fault) else {
             continue;
         };
-        let mut incident = fault_incident(scenario, run, index, at);
+        let mut occurrence = fault_occurrence(scenario, run, index, at);
         let path = format!("faults[{index}]");
         let mut cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
-        apply_label(fault.label(), &mut cause, &mut incident);
+        apply_label(fault.label(), &mut cause, &mut occurrence);
         let suspect = Suspect::new(cause, at, move |scenario| {
             scenario.faults.remove(index);
         });
-        suspects.push(suspect.with_incident(incident));
+        suspects.push(suspect.with_occurrence(occurrence));
     }
     suspects
 }
 
 /// Rewords a pause or fault that only stands for the event in its `label`.
-fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) {
+fn apply_label(label: Option<&str>, cause: &mut Cause, occurrence: &mut Occurrence) {
     let Some(label) = label else { return };
     // A label says more than the general words for its kind of fault.
     let topic = match cause.topic {
@@ -124,19 +124,19 @@ fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) 
         topic => topic,
     };
     *cause = Cause::new(CauseKind::Fault, topic, cause.path.clone(), "", label);
-    incident.noun = "fault";
+    occurrence.noun = "fault";
 }
 
-/// Returns the incident for the scenario's fault at `index`, which starts `at`.
-fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> Incident {
-    use IncidentKind::{Network, Other, Termination};
+/// Returns the occurrence for the scenario's fault at `index`, which starts `at`.
+fn fault_occurrence(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> Occurrence {
+    use OccurrenceKind::{Network, Other, Termination};
     let history = &run.report.history;
     let names = Names::new(scenario);
     // Only the members of a Raft group matter one by one. The nodes of a lock service do not.
     let member = |name: &str| {
         names.client(name).or_else(|| names.node(name).filter(|_| scenario.group.is_some()))
     };
-    let incident = |kind, noun, process| Incident {
+    let occurrence = |kind, noun, process| Occurrence {
         kind,
         noun,
         process,
@@ -156,10 +156,10 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
             let name = names.message(message).ok();
             let sent = history.messages.iter().find(|sent| Some(sent.name) == name);
             let process = name.map(|name| name.client);
-            Incident {
+            Occurrence {
                 has_started: sent.is_some(),
                 records: Vec::from_iter(sent.map(|sent| sent.record)),
-                ..incident(Network, noun, process)
+                ..occurrence(Network, noun, process)
             }
         }
         Fault::Partition { cut, .. } => {
@@ -167,17 +167,17 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
                 Cut::All(name) => member(name),
                 Cut::Between([from, to]) | Cut::OneWay { from, to } => member(from).or(member(to)),
             };
-            incident(Network, "partition", process)
+            occurrence(Network, "partition", process)
         }
         Fault::Slow { between: [one, other], .. } => {
-            incident(Network, "slow link", member(one).or(member(other)))
+            occurrence(Network, "slow link", member(one).or(member(other)))
         }
-        Fault::Crash { process, .. } => incident(Termination, "crash", member(process)),
-        Fault::Shutdown { process, .. } => incident(Termination, "shutdown", member(process)),
-        Fault::ForgetFence { .. } => incident(Other, "restart", None),
+        Fault::Crash { process, .. } => occurrence(Termination, "crash", member(process)),
+        Fault::Shutdown { process, .. } => occurrence(Termination, "shutdown", member(process)),
+        Fault::ForgetFence { .. } => occurrence(Other, "restart", None),
         Fault::Service { fault, .. } => {
             let fault = scenario.service.system.fault(fault);
-            incident(Other, fault.map_or("fault", |it| it.short_title.unwrap_or(it.title)), None)
+            occurrence(Other, fault.map_or("fault", |it| it.short_title.unwrap_or(it.title)), None)
         }
     }
 }
@@ -224,10 +224,10 @@ fn transfer_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
                 group.transfers.remove(index);
             }
         });
-        suspects.push(suspect.with_incident(Incident {
+        suspects.push(suspect.with_occurrence(Occurrence {
             process: Names::new(scenario).node(&transfer.from),
             has_started: transfer.at <= run.report.history.end,
-            ..Incident::new(IncidentKind::Other, "transfer")
+            ..Occurrence::new(OccurrenceKind::Other, "transfer")
         }));
     }
     suspects
@@ -282,19 +282,19 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
         let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
 
-        let mut incident = Incident {
+        let mut occurrence = Occurrence {
             process: is_member.then_some(id),
             has_started: span.is_some(),
             records: Vec::from_iter(span.map(|span| span.start_record)),
-            ..Incident::new(IncidentKind::Pause, "pause")
+            ..Occurrence::new(OccurrenceKind::Pause, "pause")
         };
-        apply_label(pause.label.as_deref(), &mut cause, &mut incident);
+        apply_label(pause.label.as_deref(), &mut cause, &mut occurrence);
         let suspect = Suspect::new(cause, at, move |scenario| {
             if let Some(pauses) = scenario.pauses_mut(process) {
                 pauses.remove(index);
             }
         });
-        suspects.push(suspect.with_incident(incident));
+        suspects.push(suspect.with_occurrence(occurrence));
     }
     suspects
 }
@@ -339,23 +339,23 @@ fn clock_suspects(
         let suspect = Suspect::new(cause, step.at, move |scenario| {
             clock_mut(scenario).steps.remove(index);
         });
-        suspects.push(suspect.with_incident(clock_step_incident(run, owner, step.at)));
+        suspects.push(suspect.with_occurrence(clock_step_occurrence(run, owner, step.at)));
     }
     suspects
 }
 
-/// Returns the incident for a step of the clock of the process called `owner`.
-fn clock_step_incident(run: &Run, owner: &str, at: Instant) -> Incident {
+/// Returns the occurrence for a step of the clock of the process called `owner`.
+fn clock_step_occurrence(run: &Run, owner: &str, at: Instant) -> Occurrence {
     let run_info = &run.plan.run_info;
     let history = &run.report.history;
     let is_owner = |process: &ProcessId| describe::process(run_info, *process) == owner;
     let jumps = history.clock_steps.iter().filter(|jump| jump.at == at && is_owner(&jump.process));
 
-    Incident {
+    Occurrence {
         process: run_info.clients().find(is_owner),
         records: jumps.map(|jump| jump.record).collect(),
         has_started: at <= history.end,
-        ..Incident::new(IncidentKind::Other, "clock jump")
+        ..Occurrence::new(OccurrenceKind::Other, "clock jump")
     }
 }
 

@@ -2,7 +2,7 @@
 //! The faults behind a wait are read from the record instead.
 //!
 //! The *problem* is what the headline complains of. A *suspect* is a fault or setting that may have
-//! caused it. [`Search::is_to_blame`] has the rule for a fault. Each risky setting is replaced with a
+//! caused it. `CauseSearch::is_to_blame` has the rule for a fault. Each risky setting is replaced with a
 //! safer value, one at a time.
 
 mod effects;
@@ -13,7 +13,7 @@ mod settings;
 
 pub use effects::fault_impact;
 
-use crate::cause::faults::{Incident, IncidentKind};
+use crate::cause::faults::{Occurrence, OccurrenceKind};
 use crate::cause::rerun::Reruns;
 use leaseline_engine::check::RawFinding;
 use leaseline_engine::report::evidence::Proof;
@@ -59,7 +59,7 @@ pub fn with_causes(mut run: Run, scenario: &Scenario) -> Run {
     run.warnings.extend(unused.filter_map(Suspect::warning));
     let Some(problem) = run.report.problem() else { return run };
 
-    let mut search = Search::new(&run, problem);
+    let mut search = CauseSearch::new(&run, problem);
     let explained = run.report.recorded_causes();
     let mut causes = match explained {
         Some(records) => search.recorded_faults(&faults, records),
@@ -74,7 +74,7 @@ pub fn with_causes(mut run: Run, scenario: &Scenario) -> Run {
         causes.extend(search.blame_programs(scenario, is_unexplained));
     }
 
-    let Search { reruns, repairs, .. } = search;
+    let CauseSearch { reruns, repairs, .. } = search;
     run.report.set_causes(&run.plan.run_info, causes);
     run.report.has_untested_causes = reruns.has_reached_limit;
     run.repairs = repairs;
@@ -88,30 +88,30 @@ struct Suspect {
     at: Instant,
     remove: Box<dyn Fn(&mut Scenario)>,
     /// `None` for a setting, and for a clock that is wrong throughout the run.
-    incident: Option<Incident>,
+    occurrence: Option<Occurrence>,
 }
 
 impl Suspect {
     fn new(cause: Cause, at: Instant, remove: impl Fn(&mut Scenario) + 'static) -> Self {
-        Self { cause, at, remove: Box::new(remove), incident: None }
+        Self { cause, at, remove: Box::new(remove), occurrence: None }
     }
 
-    fn with_incident(self, incident: Incident) -> Self {
-        Self { incident: Some(incident), ..self }
+    fn with_occurrence(self, occurrence: Occurrence) -> Self {
+        Self { occurrence: Some(occurrence), ..self }
     }
 
     fn records(&self) -> &[RecordId] {
-        self.incident.as_ref().map_or(&[], |incident| &incident.records)
+        self.occurrence.as_ref().map_or(&[], |occurrence| &occurrence.records)
     }
 
     fn has_started(&self) -> bool {
-        self.incident.as_ref().is_none_or(|incident| incident.has_started)
+        self.occurrence.as_ref().is_none_or(|occurrence| occurrence.has_started)
     }
 
     /// Returns the warning about a pause that never started. Other faults have one from the
     /// compiler, or from [`unmatched_faults`](leaseline_engine::run::unmatched_faults).
     fn warning(&self) -> Option<Warning> {
-        self.incident.as_ref().filter(|incident| incident.kind == IncidentKind::Pause)?;
+        self.occurrence.as_ref().filter(|occurrence| occurrence.kind == OccurrenceKind::Pause)?;
         let message = "has no effect: the pause does not happen in this run".to_owned();
         Some(Warning { path: self.cause.path.clone(), message })
     }
@@ -119,12 +119,12 @@ impl Suspect {
     /// Returns whether it happens to a client or to the network, rather than to a clock, the lock
     /// service or a resource.
     fn is_ordinary(&self, run_info: &RunInfo) -> bool {
-        self.incident.as_ref().is_some_and(|incident| match incident.kind {
-            IncidentKind::Pause | IncidentKind::Termination => {
-                incident.process.is_some_and(|it| run_info.role(it) == Role::Client)
+        self.occurrence.as_ref().is_some_and(|occurrence| match occurrence.kind {
+            OccurrenceKind::Pause | OccurrenceKind::Termination => {
+                occurrence.process.is_some_and(|it| run_info.role(it) == Role::Client)
             }
-            IncidentKind::Network => true,
-            IncidentKind::Other => false,
+            OccurrenceKind::Network => true,
+            OccurrenceKind::Other => false,
         })
     }
 }
@@ -144,7 +144,7 @@ fn without(
 }
 
 /// Measures the problem in variations of a scenario.
-struct Search<'a> {
+struct CauseSearch<'a> {
     run: &'a Run,
     /// The problem in the original run, unless it is a missing write.
     finding: Option<RawFinding>,
@@ -154,7 +154,7 @@ struct Search<'a> {
     repairs: Vec<Scenario>,
 }
 
-impl<'a> Search<'a> {
+impl<'a> CauseSearch<'a> {
     fn new(run: &'a Run, problem: Problem) -> Self {
         let finding = if let Problem::Finding(finding) = problem { Some(finding) } else { None };
         let similar = run.report.findings.iter().filter(|other| {
@@ -232,7 +232,7 @@ impl<'a> Search<'a> {
             return self.is_gone(&rest);
         }
         // A clock that is wrong throughout the run belongs to its setting.
-        let is_other = |other: usize| other != index && faults[other].incident.is_some();
+        let is_other = |other: usize| other != index && faults[other].occurrence.is_some();
         let is_alone = !(0..faults.len()).any(is_other);
         let alone = || without(scenario, faults, is_other);
         Some(if self.run.report.verdict == Verdict::Harmful {
@@ -262,7 +262,7 @@ impl<'a> Search<'a> {
         let confirm = |fault: &Suspect| Cause {
             proof: Some(proof.clone()),
             is_ordinary: fault.is_ordinary(&self.run.plan.run_info),
-            process: fault.incident.as_ref().and_then(|incident| incident.process),
+            process: fault.occurrence.as_ref().and_then(|occurrence| occurrence.process),
             records: fault.records().to_vec(),
             ..fault.cause.clone()
         };

@@ -1,7 +1,7 @@
 //! Flaws in the clients' programs. The trace suggests them, and a rerun with repaired programs
 //! confirms them.
 
-use crate::cause::Search;
+use crate::cause::CauseSearch;
 use leaseline_engine::report::evidence::{Flaw, Proof};
 use leaseline_engine::report::{Cause, CauseKind, Topic};
 use leaseline_engine::run::Run;
@@ -19,7 +19,7 @@ struct FlawedWrite<'a> {
     flaw: Flaw,
 }
 
-impl Search<'_> {
+impl CauseSearch<'_> {
     /// Returns the flaws behind a harmful write. `is_unexplained` means that the harm needs no fault,
     /// and that no setting avoids it.
     pub(super) fn blame_programs(

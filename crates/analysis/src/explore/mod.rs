@@ -10,44 +10,29 @@
 //! The search has four parts, which run in this order:
 //!
 //! 1. *Races* (`race`) hold one read or write back while a rival client takes over.
-//! 2. Every single move is tried at every duration that matters (`families`, `sweep`).
-//! 3. Promising single moves are extended to pairs (`search`).
-//! 4. Random schedules combine several moves (`sampler`).
+//! 2. Every single move is tried at every duration that matters (`candidates`, `durations`).
+//! 3. Promising single moves are extended to pairs (`systematic`).
+//! 4. Random schedules combine several moves (`fuzzer`).
 //!
 //! [`Analyze::explore`](crate::Analyze::explore) runs the whole search in one call. Use an
 //! [`Explorer`] to run it in slices or on several threads.
+//!
+//! The modules are floors, and each uses only those before it: `schedule`, `execute`, `search`,
+//! `minimize` and `answer`.
 
-mod assumption;
-mod conclusion;
-mod counterexample;
-mod coverage;
-mod describe;
-mod driver;
-mod families;
-mod harness;
-mod illustration;
-mod moves;
-mod options;
-mod order;
-mod points;
-mod progress;
-mod race;
-mod raft;
-mod runner;
-mod sampler;
+mod answer;
+mod execute;
+mod minimize;
+mod schedule;
 mod search;
-mod shortest;
-mod staging;
-mod strategy;
-mod sweep;
-mod trial;
-mod waiter;
 
-pub use assumption::TestedAssumption;
-pub use conclusion::{Attack, Conclusion};
-pub use coverage::{Coverage, format_count};
-pub use driver::{Explorer, Phase, SearchTask};
-pub use options::{Budget, Clocks, FaultBounds, Options};
-pub use staging::without_faults;
-pub use trial::{Trial, Writes, covers_each_resource, design_of, finished_work, is_covered};
-pub use waiter::ImpatientWaiter;
+pub use answer::assumption::TestedAssumption;
+pub use answer::conclusion::{Attack, Conclusion};
+pub use answer::coverage::{Coverage, format_count};
+pub use answer::explorer::{Explorer, Phase};
+pub use answer::trial::{Trial, Writes};
+pub use schedule::design::{covers_each_resource, design_of, finished_work, is_covered};
+pub use schedule::lineup::without_faults;
+pub use schedule::options::{Budget, Clocks, FaultBounds, Options};
+pub use search::task::SearchTask;
+pub use search::waiter::ImpatientWaiter;

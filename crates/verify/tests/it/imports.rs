@@ -251,6 +251,37 @@ fn the_facts_of_a_report_come_before_their_wording() {
 }
 
 #[test]
+fn the_exploration_has_floors_and_no_circle() {
+    const EXPLORE: &str = "crates/analysis/src/explore/";
+    assert_order(EXPLORE, "explore", &["schedule", "execute", "search", "minimize", "answer"]);
+
+    let assert_floor = |floor: &str, files: &[&str]| {
+        assert_order(&format!("{EXPLORE}{floor}/"), &format!("explore::{floor}"), files);
+    };
+    assert_floor("schedule", &["moves", "lineup", "strategy", "injector", "design", "options"]);
+    assert_floor("execute", &["event_order", "injection_points", "runner", "counterexample"]);
+    assert_floor(
+        "search",
+        &[
+            "task",
+            "raft_moves",
+            "candidates",
+            "durations",
+            "race",
+            "fuzzer",
+            "liveness",
+            "waiter",
+            "systematic",
+        ],
+    );
+    assert_floor("minimize", &["shortest", "illustration"]);
+    assert_floor(
+        "answer",
+        &["wording", "coverage", "assumption", "conclusion", "explorer", "trial"],
+    );
+}
+
+#[test]
 fn the_drawing_uses_only_lower_floors() {
     let floors = ["geometry", "interaction", "scene", "canvas", "lanes", "compose", "story"];
     assert_order("crates/draw/src/view/", "view", &floors);
