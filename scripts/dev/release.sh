@@ -27,8 +27,6 @@ build_release() {
   build_page
   start_step "Building the command line tool (a few minutes)" "See the compiler output above."
   cargo build --release --locked --package leaseline-cli
-  start_step "Packaging the library" "See Cargo's output above."
-  cargo package --locked --allow-dirty --package leaseline-engine
   pack_and_check
   end_step
   heading "The files are in release/. Nothing was published."

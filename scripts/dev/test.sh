@@ -117,13 +117,14 @@ run_tests() {
   if [ -z "$full" ]; then
     browser_tests "Browser tests of the main paths" "$TEST_PAGE" e2e/main-paths.test.mjs
   else
+    step "Documentation" env RUSTDOCFLAGS="-D warnings" cargo doc --no-deps \
+      --package leaseline --package leaseline-analysis --package leaseline-engine
     start_background nice trunk build --release --offline
     browser_tests "Browser tests" "$TEST_PAGE" e2e/*.test.mjs
     finish_background "Release build" "To rerun only the failed stage: ./dev build"
     # A release build starts differently, so the tests of loading run again.
     browser_tests "Browser tests of the release build" dist e2e/release/*.test.mjs e2e/loading.test.mjs
-    # Packs what is already built. Only `./dev release` optimizes the tool and compiles the library's package.
-    step "Packaging the library" cargo package --locked --allow-dirty --no-verify --package leaseline-engine
+    # Packs what is already built. Only `./dev release` optimizes the tool.
     LEASELINE_RELEASE_DIR=target/test-release pack_and_check --profile debug
   fi
   end_step

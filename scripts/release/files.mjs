@@ -23,7 +23,6 @@ export const FILES = {
   course: inRelease(`leaseline-${VERSION}-course.html`),
   cli: inRelease(`${CLI_FOLDER}.${IS_WINDOWS ? "zip" : "tar.gz"}`),
   npm: inRelease(`lease-timeline-${VERSION}.tgz`),
-  crate: inRelease(`leaseline-${VERSION}.crate`),
   notices: inRelease("THIRD-PARTY-LICENSES.txt"),
   checksums: inRelease("SHA256SUMS"),
 };

@@ -81,7 +81,6 @@ if (!options["cli-only"]) {
   run(process.execPath, ["scripts/standalone.mjs", "dist", FILES.course]);
   // The course is not an archive, so its notices are a separate file.
   writeFileSync(FILES.notices, notices);
-  cpSync(path.join(targetDirectory, "package", path.basename(FILES.crate)), FILES.crate);
 }
 
 let checksums = "";

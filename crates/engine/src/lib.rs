@@ -20,7 +20,6 @@ pub mod report;
 pub mod run;
 pub mod scenario;
 pub mod sim;
-pub mod textbook;
 pub mod trace;
 pub mod verdict;
 

@@ -7,13 +7,12 @@ use leaseline_verify::files;
 use regex::Regex;
 
 /// The modules that every layer above them may use, lowest first.
-const BASE: [&str; 11] = [
+const BASE: [&str; 10] = [
     "sort",
     "codec",
     "time",
     "time_format",
     "id",
-    "textbook",
     "copy",
     "setting",
     "kernel",
@@ -167,6 +166,7 @@ fn each_crate_depends_only_on_its_lower_floors() {
     for (name, allowed) in [
         ("engine", ""),
         ("analysis", "engine"),
+        ("leaseline", "analysis engine"),
         ("course", "analysis engine"),
         ("design", "analysis engine"),
         ("draw", "analysis engine"),

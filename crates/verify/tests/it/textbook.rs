@@ -1,14 +1,15 @@
-//! The simulator agrees with `leaseline_engine::textbook`, and both print what the course's sources do.
+//! The simulator agrees with `leaseline::textbook`, and both print what the course's sources do.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use fastrand::Rng;
+use leaseline::textbook::{Denial, FencingToken, LockService, Storage};
 use leaseline_engine::sim::id::GrantId;
 use leaseline_engine::sim::kernel::KernelRecordKind;
-use leaseline_engine::sim::protocol::{DenialReason, Payload};
-use leaseline_engine::textbook::{Denial, LockService, Storage};
-use leaseline_engine::{FencingToken, Instant, Operation, Outcome, Reason, Run};
+use leaseline_engine::sim::protocol::{DenialReason, Payload, Ttl};
+use leaseline_engine::{Operation, Outcome, Reason, Run};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{gallery_document, gallery_variant, run};
 use serde_json::{Value, json};
@@ -25,9 +26,9 @@ macro_rules! println {
     };
 }
 
-#[path = "../../../engine/examples/fencing_tokens.rs"]
+#[path = "../../../leaseline/examples/fencing_tokens.rs"]
 mod fencing_tokens;
-#[path = "../../../engine/examples/labs_lease.rs"]
+#[path = "../../../leaseline/examples/labs_lease.rs"]
 mod labs_lease;
 
 #[test]
@@ -91,7 +92,9 @@ impl Response {
     /// Returns `None` for a request or a notification.
     fn simulated(payload: Payload) -> Option<Self> {
         Some(match payload {
-            Payload::Granted { token, .. } => Self::Granted(token.expect("a token")),
+            Payload::Granted { token, .. } => {
+                Self::Granted(FencingToken(token.expect("a token").0))
+            }
             Payload::Renewed { .. } => Self::Renewed,
             Payload::Released { .. } => Self::Released,
             Payload::Denied { reason } => Self::Denied(match reason {
@@ -117,23 +120,23 @@ struct Replay {
 
 impl Replay {
     /// Returns `None` if `payload` is not a request.
-    fn respond(&mut self, client: &str, payload: Payload, now: Instant) -> Option<Response> {
+    fn respond(&mut self, client: &str, payload: Payload, now: Duration) -> Option<Response> {
         let token_of = |grant: GrantId| self.tokens[grant.index()];
         let result = match payload {
             Payload::Acquire { ttl, .. } => {
-                let result = self.lock.acquire(client, ttl.duration().expect("a TTL"), now);
+                let result = self.lock.acquire(client, duration(ttl), now);
                 self.tokens.extend(result.ok());
                 result.map(Response::Granted)
             }
             Payload::Renew { grant, ttl, .. } => {
-                let result = self.lock.renew(token_of(grant), ttl.duration().expect("a TTL"), now);
+                let result = self.lock.renew(token_of(grant), duration(ttl), now);
                 result.map(|()| Response::Renewed)
             }
             Payload::Release { grant, .. } => {
                 self.lock.release(token_of(grant), now).map(|()| Response::Released)
             }
             Payload::Write(write) => {
-                match self.storage.write(write.token.expect("a token"), client) {
+                match self.storage.write(FencingToken(write.token.expect("a token").0), client) {
                     Ok(()) => Ok(Response::Accepted),
                     Err(_) => Ok(Response::Rejected),
                 }
@@ -142,6 +145,10 @@ impl Replay {
         };
         Some(result.unwrap_or_else(Response::Denied))
     }
+}
+
+fn duration(ttl: Ttl) -> Duration {
+    Duration::from_micros(ttl.duration().expect("a TTL").micros())
 }
 
 /// Returns a multiple of half a second, so that many requests arrive exactly at an expiry.
@@ -216,7 +223,8 @@ fn the_generic_lock_and_the_storage_answer_as_the_textbook_does() {
                     let KernelRecordKind::Sent { payload, .. } = trace.get(message).kind else {
                         panic!("a message was delivered without being sent");
                     };
-                    expected = replay.respond(plan.run_info.name(from), payload, record.at);
+                    let now = Duration::from_micros(record.at.micros());
+                    expected = replay.respond(plan.run_info.name(from), payload, now);
                 }
                 KernelRecordKind::Sent { payload, .. } => {
                     let Some(response) = Response::simulated(payload) else { continue };

@@ -11,7 +11,6 @@ use crate::sim::protocol::{
     Decision, Effects, MessageName, Note, Outcome, Payload, Reason, RequestKind, WriteRequest,
 };
 use crate::sim::time::LocalTime;
-use crate::textbook::Fence;
 
 /// The stored result for an idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -31,7 +30,7 @@ enum Failure {
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct ResourceMachine {
     /// It rises only if the resource has a token check.
-    fence: Fence,
+    fence: FencingToken,
     /// The first token accepted, for [`Check::TokenEqual`].
     first_token: Option<FencingToken>,
     /// The last client to present the highest token.
@@ -49,7 +48,7 @@ clone_in_place!(ResourceMachine { fence, first_token, raised_by, version, result
 impl ResourceMachine {
     /// Resets the resource for a new run.
     pub(crate) fn reset(&mut self, settings: &ResourceSettings) {
-        self.fence = Fence { highest: settings.highest_token };
+        self.fence = settings.highest_token;
         self.first_token = None;
         self.raised_by = None;
         self.version = 0;
@@ -254,11 +253,11 @@ impl ResourceMachine {
 
     /// Applies the fence. With [`Check::TokenOneWriter`], two clients cannot share a token either.
     fn check_fence(&self, check: Check, client: ProcessId, token: FencingToken) -> Option<Reason> {
-        if self.fence.check(token).is_err() {
+        if token < self.fence {
             return Some(Reason::StaleToken);
         }
         let is_other_writer =
-            token == self.fence.highest && self.raised_by.is_some_and(|writer| writer != client);
+            token == self.fence && self.raised_by.is_some_and(|writer| writer != client);
         (check == Check::TokenOneWriter && is_other_writer).then_some(Reason::NotTheHolder)
     }
 
@@ -290,14 +289,14 @@ impl ResourceMachine {
 
     /// Forgets all tokens and fenced-out clients. The data and the idempotency keys are durable.
     pub fn forget_fence(&mut self) {
-        self.fence = Fence::default();
+        self.fence = FencingToken::default();
         self.first_token = None;
         self.raised_by = None;
         self.fenced_out = 0;
     }
 
     fn raise_fence(&mut self, client: ProcessId, token: FencingToken) {
-        self.fence.raise(token);
+        self.fence = self.fence.max(token);
         self.raised_by = Some(client);
     }
 
@@ -320,7 +319,7 @@ impl ResourceMachine {
 
     /// Returns the token that incoming tokens are compared with.
     fn reference_token(&self) -> FencingToken {
-        self.first_token.unwrap_or(self.fence.highest)
+        self.first_token.unwrap_or(self.fence)
     }
 }
 

@@ -3,20 +3,20 @@
 //! It prints the same as the program in the lesson "Distributed Locks, Leases and Fencing Tokens"; see
 //! `docs/guides/syllabus.md`. Run it with `cargo run --example fencing_tokens`.
 
-use leaseline_engine::textbook::{Denial, LockService, StaleToken, Storage};
-use leaseline_engine::{Duration, FencingToken, Instant};
+use leaseline::textbook::{Denial, FencingToken, LockService, StaleToken, Storage};
+use std::time::Duration;
 
 pub(crate) fn main() -> Result<(), Denial> {
     let mut lock = LockService::new(FencingToken(33));
     let mut storage = Storage::with_fencing();
-    let ttl = Duration::from_seconds(10);
-    let mut now = Instant::ZERO;
+    let ttl = Duration::from_secs(10);
+    let mut now = Duration::ZERO;
 
     let first = lock.acquire("client 1", ttl, now)?;
     write(&mut storage, first, "from client 1");
 
     // Client 1 is paused until after its lease has expired.
-    now += Duration::from_seconds(11);
+    now += Duration::from_secs(11);
     let second = lock.acquire("client 2", ttl, now)?;
     write(&mut storage, second, "from client 2");
 

@@ -10,15 +10,26 @@
 //! lease, and write afterward. The second one stops that write as soon as the next holder has
 //! written, and needs no clock. Clients are trusted not to make up tokens.
 //!
-//! This is the simulator's specification. Its resources use this fence, and its generic lock
-//! service is tested to give the same answers as this one.
+//! This is the simulator's specification. Its generic lock service and its resources are tested to
+//! give the same answers as these.
 
-use crate::sim::id::FencingToken;
-use crate::sim::time::{Duration, Instant};
+use std::fmt;
+use std::time::Duration;
+
+/// The number that a [`LockService`] issues with a lease, for a [`Fence`] to check.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct FencingToken(pub u64);
+
+impl fmt::Display for FencingToken {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
 
 /// Grants one lock as a lease.
 ///
-/// Each method takes `now`, the time on the service's own clock, which must never go back.
+/// Each method takes `now`, the time on the service's own clock since any fixed point. It must never
+/// go back.
 #[derive(Clone, Debug)]
 pub struct LockService {
     /// The latest lease, even if it has expired, unless it was released.
@@ -31,13 +42,13 @@ struct Lease {
     holder: String,
     token: FencingToken,
     /// The time of the grant or of the latest renewal.
-    starts: Instant,
+    starts: Duration,
     ttl: Duration,
 }
 
 impl Lease {
-    fn is_valid(&self, now: Instant) -> bool {
-        now.since(self.starts) < self.ttl
+    fn is_valid(&self, now: Duration) -> bool {
+        now.saturating_sub(self.starts) < self.ttl
     }
 }
 
@@ -75,7 +86,7 @@ impl LockService {
         &mut self,
         client: &str,
         ttl: Duration,
-        now: Instant,
+        now: Duration,
     ) -> Result<FencingToken, Denial> {
         if let Some(lease) = &self.lease
             && lease.is_valid(now)
@@ -99,7 +110,7 @@ impl LockService {
         &mut self,
         token: FencingToken,
         ttl: Duration,
-        now: Instant,
+        now: Duration,
     ) -> Result<(), Denial> {
         let lease = self.valid_lease(token, now)?;
         lease.starts = now;
@@ -112,13 +123,13 @@ impl LockService {
     /// # Errors
     ///
     /// Fails if that lease has ended, so a former holder cannot release its successor's lock.
-    pub fn release(&mut self, token: FencingToken, now: Instant) -> Result<(), Denial> {
+    pub fn release(&mut self, token: FencingToken, now: Duration) -> Result<(), Denial> {
         self.valid_lease(token, now)?;
         self.lease = None;
         Ok(())
     }
 
-    fn valid_lease(&mut self, token: FencingToken, now: Instant) -> Result<&mut Lease, Denial> {
+    fn valid_lease(&mut self, token: FencingToken, now: Duration) -> Result<&mut Lease, Denial> {
         let lease = self.lease.as_mut().filter(|lease| lease.token == token);
         let lease = lease.ok_or(Denial::NotHolder)?;
         if lease.is_valid(now) { Ok(lease) } else { Err(Denial::Expired) }
@@ -198,13 +209,13 @@ impl Storage {
 mod tests {
     use super::*;
 
-    const TTL: Duration = Duration::from_seconds(10);
+    const TTL: Duration = Duration::from_secs(10);
 
     #[test]
     fn a_lease_ends_exactly_at_its_expiry() {
         let mut lock = LockService::new(FencingToken(1));
-        let token = lock.acquire("A", TTL, Instant::ZERO).unwrap();
-        let expiry = Instant::ZERO + TTL;
+        let token = lock.acquire("A", TTL, Duration::ZERO).unwrap();
+        let expiry = TTL;
 
         let just_before = expiry - Duration::from_micros(1);
         assert_eq!(lock.acquire("B", TTL, just_before), Err(Denial::Held));
@@ -215,8 +226,8 @@ mod tests {
 
     #[test]
     fn a_lease_lasts_for_its_ttl_whatever_the_clock_reads() {
-        let unix_time = Instant::from_micros(1_790_000_000_000_000);
-        for ttl in [TTL, Duration::from_seconds(u64::MAX)] {
+        let unix_time = Duration::from_micros(1_790_000_000_000_000);
+        for ttl in [TTL, Duration::from_secs(u64::MAX)] {
             let mut lock = LockService::new(FencingToken(1));
             lock.acquire("A", ttl, unix_time).unwrap();
             assert_eq!(lock.acquire("B", ttl, unix_time), Err(Denial::Held));
@@ -226,7 +237,7 @@ mod tests {
     #[test]
     #[should_panic = "the tokens have run out"]
     fn a_token_is_never_repeated() {
-        let _ = LockService::new(FencingToken(u64::MAX)).acquire("A", TTL, Instant::ZERO);
+        let _ = LockService::new(FencingToken(u64::MAX)).acquire("A", TTL, Duration::ZERO);
     }
 
     #[test]

@@ -4,9 +4,9 @@
 //! It prints the same as the Go lab in the chapter "Leases and Fencing"; see `docs/guides/syllabus.md`.
 //! Run it with `cargo run --example labs_lease`.
 
-use leaseline_engine::textbook::{LockService, Storage};
-use leaseline_engine::{Duration, FencingToken, Instant};
+use leaseline::textbook::{FencingToken, LockService, Storage};
 use std::error::Error;
+use std::time::Duration;
 
 pub(crate) fn main() -> Result<(), Box<dyn Error>> {
     let mut storage = Storage::without_fencing();
@@ -21,13 +21,13 @@ pub(crate) fn main() -> Result<(), Box<dyn Error>> {
 
 fn write_after_a_pause(storage: &mut Storage) -> Result<(), Box<dyn Error>> {
     let mut lock = LockService::new(FencingToken(1));
-    let ttl = Duration::from_seconds(10);
-    let mut now = Instant::ZERO;
+    let ttl = Duration::from_secs(10);
+    let mut now = Duration::ZERO;
 
     let token_a = lock.acquire("A", ttl, now)?;
 
     // A is paused, and its lease expires. B takes over.
-    now += Duration::from_seconds(11);
+    now += Duration::from_secs(11);
     let token_b = lock.acquire("B", ttl, now)?;
     storage.write(token_b, "B: write under valid lease")?;
 

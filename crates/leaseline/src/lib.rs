@@ -1,0 +1,82 @@
+//! A deterministic simulator of leases, process pauses and fencing tokens.
+//!
+//! Client A acquires a 10-second lease, and is paused for 15 seconds. The lease expires, and B
+//! acquires it and writes. A wakes up, unaware of the pause, and writes too. Only a fencing token
+//! keeps A from overwriting B's data:
+//!
+//! ```
+//! use leaseline::{Check, Client, Decision, Scenario, Verdict, secs};
+//!
+//! let story = |check| {
+//!     Scenario::with_lease(secs(10))
+//!         .resource("storage", check)
+//!         .client(Client::new("A").acquire().pause(secs(15)).write("a"))
+//!         .client(Client::new("B").starts_at(secs(11)).acquire().write("b"))
+//! };
+//!
+//! // If the storage checks nothing, it accepts A's stale write.
+//! assert_eq!(story(Check::None).run()?.verdict(), Verdict::Harmful);
+//!
+//! // If it checks tokens, it rejects the write.
+//! let run = story(Check::Token).run()?;
+//! assert_eq!(run.writes()[1].client, "A");
+//! assert_eq!(run.writes()[1].decision, Decision::Rejected);
+//!
+//! // That was not luck. Otherwise, this would panic with a run that does harm.
+//! story(Check::Token).explore()?.assert_protected();
+//! # Ok::<(), leaseline::Error>(())
+//! ```
+//!
+//! A [`Scenario`] answers two questions:
+//!
+//! | Question | Call | Answer |
+//! |---|---|---|
+//! | Did this run do harm? | [`Scenario::run`] | a [`Run`] with a [`Verdict`] |
+//! | Could any run? | [`Scenario::explore`] | an [`Exploration`] with a [`Rating`] |
+//!
+//! Time is simulated, and the same scenario always gives the same answers. They are about a model
+//! of your design: none of your own code runs.
+//!
+//! Steps are methods of [`Client`], and faults are methods of [`Scenario`]. Everything else, such
+//! as the kind of lock or how it is renewed, is a setting: see [`Scenario::set`]. The two rules
+//! behind it all, with no simulator around them, are in [`textbook`].
+//!
+//! # Adding the dependency
+//!
+//! The crate is not in a registry. Depend on its Git repository, or on a clone of it:
+//!
+//! ```toml
+//! [dev-dependencies]
+//! leaseline = { git = "file:///path/to/your/clone" }
+//! ```
+
+#![warn(clippy::missing_errors_doc, clippy::missing_panics_doc)]
+
+mod client;
+mod exploration;
+mod json;
+mod run;
+mod scenario;
+pub mod textbook;
+
+use std::time::Duration;
+
+pub use client::Client;
+pub use exploration::{Exploration, Rating};
+pub use run::{Decision, Run, Verdict, Write};
+pub use scenario::{Check, Error, Scenario};
+
+/// Short for [`Duration::from_secs`].
+pub const fn secs(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// Short for [`Duration::from_millis`].
+pub const fn millis(milliseconds: u64) -> Duration {
+    Duration::from_millis(milliseconds)
+}
+
+/// Compiles and runs the README's example.
+#[cfg(doctest)]
+#[doc = include_str!("../../../README.md")]
+struct Readme;
