@@ -222,13 +222,19 @@ impl Share<'_> {
                             if is_figure { { " Without that folder, the figure is only a picture." } }
                         </li>
                     }
+                    if needs_folder && !has_script {
+                        <li>
+                            { "On a learning platform, host that folder and put its address into " }
+                            <code>{ "src" }</code>{ ". Or upload the file from Offline instead." }
+                        </li>
+                    }
                     if has_script {
                         <li>
                             { "Add the script once, in your tool’s settings." }
                             <CopyField label="Script tag" testid="share-script"
                                 text={script_tag(site)} />
                             <p class="aside">
-                                { "Sphinx: " }
+                                { "In Sphinx’s conf.py: " }
                                 <code>{ format!("html_js_files = [\"{site}embed.js\"]") }</code>
                                 if needs_folder {
                                     { ", with the folder in " }<code>{ "_static" }</code>
