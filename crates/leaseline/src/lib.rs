@@ -41,6 +41,16 @@
 //! as the kind of lock or how it is renewed, is a setting: see [`Scenario::set`]. The two rules
 //! behind it all, with no simulator around them, are in [`textbook`].
 //!
+//! # Defaults
+//!
+//! Print a [`Run`] to check that it tells the story that you meant. Unless you set something else:
+//!
+//! - The lock service is a generic one, whose clients never renew and retry every 500 ms.
+//! - A real one, such as `etcd`, brings its own client's habits. That client renews its lease, so it
+//!   keeps the lock until you [release](Client::release) it or it crashes.
+//! - A message takes 1 ms. A client waits 5 s for a response, and then goes on with its program.
+//! - The run ends two TTLs after the last fault and the last program.
+//!
 //! # Adding the dependency
 //!
 //! The crate is not in a registry. Depend on its Git repository, or on a clone of it:
@@ -49,6 +59,9 @@
 //! [dev-dependencies]
 //! leaseline = { git = "file:///path/to/your/clone" }
 //! ```
+//!
+//! It turns on the feature `preserve_order` of `serde_json`, which Cargo applies to your own use of
+//! that crate in the same build.
 
 #![warn(clippy::missing_errors_doc, clippy::missing_panics_doc)]
 

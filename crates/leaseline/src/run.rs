@@ -115,10 +115,14 @@ impl Run {
     ///
     /// # Panics
     ///
-    /// Panics with the events of the run if it did.
+    /// Panics with the events of the run if it did, or if one of its pauses or faults never happened.
+    /// A mistyped fault would otherwise pass for one that did no harm.
     #[track_caller]
     pub fn assert_harmless(&self) {
         assert!(self.verdict() == Verdict::Harmless, "the run did harm:\n\n{self}");
+        let mut paths = self.run.warnings.iter().map(|warning| &warning.path);
+        let has_idle_fault = paths.any(|it| it.starts_with("faults[") || it.contains(".pauses["));
+        assert!(!has_idle_fault, "a pause or a fault had no effect:\n\n{self}");
     }
 }
 

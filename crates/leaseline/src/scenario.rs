@@ -129,6 +129,7 @@ impl Scenario {
     /// | `/service/preset` | `"client-go"` | a client library, with its lock service and defaults |
     /// | `/clients/0/lease/renew_every` | `"3s"` | the time between renewals |
     /// | `/clients/0/lease/on_loss` | `"ignore"`, `"stop"`, `"restart"` | the reaction to a lost lease |
+    /// | `/clients/0/steps/1/write` | `json!({ "value": "a", "to": "db" })` | a write to another resource |
     /// | `/network/one_way` | `"100ms"` | the latency of every link |
     /// | `/until` | `"2m"` | the end of the run |
     ///

@@ -167,3 +167,9 @@ fn a_failed_assertion_prints_a_harmful_run_that_can_be_rerun() {
         assert!(panic.downcast_ref::<String>().unwrap().ends_with(&harmful.to_string()));
     }
 }
+
+#[test]
+#[should_panic = "a pause or a fault had no effect"]
+fn a_mistyped_fault_does_not_pass_for_a_harmless_one() {
+    story(Check::Token).delay("A.write#2", secs(1)).run().unwrap().assert_harmless();
+}
