@@ -96,7 +96,7 @@ fn fencing_and_starting_over_end_the_default_run_at_170() {
 fn a_client_that_quit_before_its_write_can_start_over() {
     let mut noticed = page("two-deposits");
     let mut file = noticed.document.version().to_json();
-    file["clients"][0]["lease"] = json!({ "local_check": "ttl" });
+    file["clients"][0]["lease"] = json!({ "loss_detection": "deadline" });
     noticed.apply(Command::Load(file.to_string()));
     let mut checked = page("two-deposits");
     edit_program(&mut checked, ClientEdit::Add(NewStep::Check));
