@@ -38,7 +38,8 @@ const RECORDS_PER_STEP: u64 = 1_000_000;
 /// # Examples
 ///
 /// ```
-/// use leaseline_engine::{Document, Options, Rating};
+/// use leaseline_analysis::explore::Options;
+/// use leaseline_engine::{Document, Rating};
 /// use leaseline_design::assessment::{Detail, assess};
 ///
 /// let scenario = Document::parse(include_str!("../../../../scenarios/two-deposits.json"))?.scenario;
