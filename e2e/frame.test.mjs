@@ -118,10 +118,11 @@ test("without workers, the search runs on the main thread and restarts after a c
 
   const crash = page.waitForEvent("console", (message) => message.type() === "error");
   // Wreck the search's memory. If the page shared it, the page would crash too.
+  // Zeros lead to no access out of bounds, whose trap can take Chromium down with it.
   await frame.evaluate(async () => {
     const { default: init } = await import(`./${window.leaselineBindings}#1`);
     const { memory } = await init();
-    new Uint8Array(memory.buffer).fill(0xff);
+    new Uint8Array(memory.buffer).fill(0);
   });
   // The first new scenario crashes the search. The next one starts another.
   await press(frame, "playground");

@@ -16,7 +16,7 @@ async function fitViewport(page) {
 // Others rely on these names, so they must not change; docs/development/decisions.md lists them.
 const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-start pause-A-1-end step-A-3
   message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer fencing service ttl gallery
-  check-design variant reset undo redo share embed export`;
+  check-design variant reset undo redo share save-json`;
 
 test("each public test id appears exactly once", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder", searches: true });
