@@ -1,6 +1,7 @@
 //! The column beside the timeline, with a tab each for the writes, the events and the code.
 
 use super::{AppProps, code, events, writes};
+use crate::app::describe::typeset;
 use crate::app::panels::ColumnTab;
 use crate::app::state::App;
 use crate::ui::context::PageContext;
@@ -19,6 +20,9 @@ pub(super) fn column(app: &Shared<App>, context: &PageContext) -> Html {
     };
     html! {
         <div class="column">
+            if let Some(text) = settled.document.side_effect() {
+                <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
+            }
             { part(AppProps { app: settled.clone(), dispatch: dispatch.clone() }, tabs) }
             // With its own key, each tab starts at the top.
             <div key={current.id()} role="tabpanel" aria-labelledby={current.id()}>{ content }</div>

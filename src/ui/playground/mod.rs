@@ -19,7 +19,6 @@ mod writes;
 
 use crate::app::code::warning_text;
 use crate::app::command::Command;
-use crate::app::describe::typeset;
 use crate::app::edit::Edit;
 use crate::app::state::App;
 use crate::ui::context::PageContext;
@@ -66,13 +65,10 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
     }
 }
 
-/// Renders what the user should know about the last edit, the run and its settings.
+/// Renders what the user should know about the run and its settings.
 fn notices(app: &App, dispatch: &Callback<Command>) -> Html {
     html! {
         <div class="below">
-            if let Some(text) = app.document.side_effect() {
-                <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
-            }
             { cut_off_notice(app, dispatch) }
             if app.document.is_edited() && session::is_unsaved() {
                 <p class="warnings" role="alert" data-testid="unsaved">
