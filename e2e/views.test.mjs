@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, ready, useBrowser } from "./support/browser.mjs";
-import { press } from "./support/leaseline.mjs";
+import { choose, press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const hidesMessages = (scope) =>
@@ -23,6 +23,16 @@ test("the view survives a reload and carries over to links, images and embeds", 
   assert.match(await page.getByTestId("share-link").inputValue(), /\?view=detailed#1\./);
   assert.equal(await hidesMessages(page.getByTestId("share-preview")), false);
   assert.match(await page.getByTestId("picture-footer").textContent(), /rejected/);
+  await press(page, "tab-slides");
+  for (const [theme, paper] of [
+    ["dark", "rgb(22, 24, 27)"],
+    ["light", "rgb(255, 255, 255)"],
+  ]) {
+    await page.emulateMedia({ colorScheme: theme === "dark" ? "light" : "dark" });
+    await choose(page, "figure-theme", theme);
+    const preview = page.getByTestId("share-preview");
+    assert.equal(await preview.evaluate((it) => getComputedStyle(it).backgroundColor), paper);
+  }
   await page.keyboard.press("Escape");
 
   await press(page, "messages");

@@ -49,13 +49,17 @@ pub(super) fn preview(share: &Share) -> Html {
     let drawing = picture.ok().map(|Picture { scene, playhead, .. }| {
         part(TimelineProps { playhead, ..TimelineProps::picture(scene, "picture") }, timeline)
     });
+    let has_options = matches!(share.options.tab, ShareTab::Notes | ShareTab::Slides);
+    let theme = has_options.then(|| share.options.figure.theme.keyword());
     html! {
         <div class="figure-options">
-            if matches!(share.options.tab, ShareTab::Notes | ShareTab::Slides) {
+            if has_options {
                 { options(share) }
                 <p id="width-problem" data-testid="figure-problem" aria-live="polite">{ problem }</p>
             }
-            <div class="preview picture" data-testid="share-preview">{ drawing }</div>
+            <div class="preview picture" data-theme={theme} data-testid="share-preview">
+                { drawing }
+            </div>
         </div>
     }
 }
