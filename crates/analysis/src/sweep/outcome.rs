@@ -15,7 +15,7 @@ use leaseline_engine::verdict::{FindingId, Verdict};
 pub enum OutcomeClass {
     /// The run is harmful.
     Harm,
-    /// A write was rejected, lost or never sent.
+    /// A write was rejected and not redone, or was lost or never sent.
     Stopped,
     /// A write was accepted after its lease had ended, or two clients held the lock.
     Late,
@@ -97,15 +97,12 @@ impl RunOutcome {
             let fate = if missing.fate == Fate::Lost { "dropped" } else { "never sent" };
             return stopped(missing.client, fate);
         }
-        if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
-            let client = run.name(write.client);
-            return if report.history.was_redone(write) {
-                let label = format!("{client}'s write is rejected, then redone");
-                about(OutcomeClass::Stopped, write.client, &label, "redone")
-            } else {
-                let label = format!("a repeat of {client}'s write is rejected");
-                about(OutcomeClass::Stopped, write.client, &label, "repeat rejected")
-            };
+        let rejected = writes.iter().filter(|write| write.outcome == Outcome::Rejected);
+        let (redone, repeats): (Vec<_>, Vec<_>) =
+            rejected.partition(|write| report.history.was_redone(write));
+        if let Some(write) = repeats.first() {
+            let label = format!("a repeat of {}'s write is rejected", run.name(write.client));
+            return about(OutcomeClass::Stopped, write.client, &label, "repeat rejected");
         }
         if let Some(write) = writes.iter().find(|it| it.late && it.outcome == Outcome::Accepted) {
             let label = format!("{}'s write is late, but accepted", run.name(write.client));
@@ -128,6 +125,10 @@ impl RunOutcome {
             false => held_up("no harm, but a long delay", "delay"),
             _ if is_unfinished => {
                 outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "unknown")
+            }
+            _ if let Some(write) = redone.first() => {
+                let label = format!("{}'s write is rejected, then redone", run.name(write.client));
+                about(OutcomeClass::Fine, write.client, &label, "redone")
             }
             _ if let Some(label) = writes_label(run) => outcome(OutcomeClass::Fine, label, "fine"),
             _ if has(FindingId::Overlap) && report.history.group.is_none() => {

@@ -230,6 +230,14 @@ fn a_design_whose_reads_are_all_rejected_is_degraded() {
 }
 
 #[test]
+fn the_strip_does_not_show_a_redone_write_as_a_failure() {
+    let run = example("rejected-then-redone").run().unwrap();
+    let outcome = RunOutcome::of(&run, None).unwrap();
+    assert_eq!(outcome.label, "A's write is rejected, then redone");
+    assert_eq!(outcome.class, OutcomeClass::Fine);
+}
+
+#[test]
 fn the_headline_counts_a_rejection_that_was_redone_along_with_others() {
     let mut file = json!(example("rejected-then-redone"));
     assert!(run(&file).report.headline.to_string().ends_with("A tried again and succeeded."));
