@@ -32,8 +32,15 @@ impl<'a> Omissions<'a> {
         let in_full = clauses.join("; ");
         let missing = self.run.report.missing_writes.iter().filter(|writes| self.concerns(writes));
         let count = self.rejections().len() + missing.map(|it| it.numbers.len()).sum::<usize>();
+        let is_money =
+            self.run.plan.run_info.numeric(self.resource).is_some_and(|it| it.is_money());
         match count {
             0 => Vec::new(),
+            1 if let Some(amount) = self.rejections().first().and_then(|op| self.amount(op))
+                && is_money =>
+            {
+                texts!["{in_full}", "{amount} missing", "1 missing"]
+            }
             1 => texts!["{in_full}", "1 write missing", "1 missing"],
             _ => texts!["{in_full}", "{count} writes missing", "{count} missing"],
         }
@@ -68,13 +75,17 @@ impl<'a> Omissions<'a> {
         }
     }
 
+    /// Formats what a write adds, if that is more than nothing.
+    fn amount(self, op: &Operation) -> Option<String> {
+        let numeric = self.run.plan.run_info.numeric(self.resource)?;
+        let addition = op.addition.filter(|addition| addition.amount > 0)?;
+        Some(numeric.format(addition.amount))
+    }
+
     fn describe_rejections(self) -> Option<String> {
         let info = &self.run.plan.run_info;
         let name = |op: &Operation| {
-            let noun = match info.numeric(self.resource).zip(op.addition) {
-                Some((numeric, addition)) if addition.amount > 0 => numeric.format(addition.amount),
-                _ => "write".to_owned(),
-            };
+            let noun = self.amount(op).unwrap_or_else(|| "write".to_owned());
             format!("{}’s {noun}", info.name(op.client))
         };
         match self.rejections()[..] {

@@ -2,6 +2,7 @@
 
 use leaseline_engine::Run;
 
+use super::omissions::Omissions;
 use crate::view::canvas::options::SceneOptions;
 use crate::view::compose::summary::Summary;
 use crate::view::geometry::layout::Layout;
@@ -66,6 +67,14 @@ fn summary_explains_the_balance() {
     ] {
         assert_eq!(summary(run, at).replace('\u{a0}', " "), expected);
     }
+}
+
+#[test]
+fn a_narrow_cell_says_how_much_is_missing() {
+    let run = bank_run("token", "16s", "");
+    let resource = run.report.history.writes[0].resource;
+    let omissions = Omissions { run: &run, resource, now: run.report.history.end };
+    assert_eq!(omissions.notes()[..2], ["A’s $50 was rejected", "$50 missing"]);
 }
 
 #[test]
