@@ -224,7 +224,9 @@ impl ExerciseForm {
         }
         // The axis must not change while students drag.
         let until = shown.plan().until();
-        let scenario = Scenario { until: Some(until), ..Scenario::clone(&shown.scenario) };
+        let mut scenario = Scenario { until: Some(until), ..Scenario::clone(&shown.scenario) };
+        // The summary tells of one run, and students see others.
+        scenario.summary.clear();
         let positions: Vec<_> =
             self.settings.iter().map(|it| it.positions(&scenario, until.micros() as i64)).collect();
 
@@ -379,6 +381,7 @@ mod tests {
         let file = form.build(app.shown()).unwrap();
         assert_eq!(file["lesson"]["steps"][0]["task"]["answer"]["/clients/0/pauses/0/for"], "13s");
         assert_ne!(file["clients"][0]["pauses"][0]["for"], "13s");
+        assert!(!app.scenario().summary.is_empty() && file.get("summary").is_none());
 
         let error = ExerciseForm { goal: Goal::Rejection, ..form }.build(app.shown()).unwrap_err();
         assert!(error.contains("never true that a stale write is rejected"), "{error}");
