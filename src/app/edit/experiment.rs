@@ -1,11 +1,13 @@
 //! The changes to a client's program that one of its writes offers.
 
+use leaseline_engine::Run;
 use leaseline_engine::report::Stop;
 use leaseline_engine::scenario::{Action, Write, WriteElse, step_path};
 use leaseline_engine::sim::protocol::{
-    LeaseSettings, LossDetection, MessageName, OnLoss, OnRejection, Outcome, RequestKind,
+    LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection, Outcome, RequestError,
+    RequestKind,
 };
-use leaseline_engine::table::{Ground, Status};
+use leaseline_engine::table::{Ground, Row, Status};
 
 use crate::app::edit::program::{StepPath, outline, step_at};
 use crate::app::edit::selection::sending_step;
@@ -44,13 +46,17 @@ impl Experiment {
 
     /// Redoes a rejected write: with a new lease if its old one was the reason, and with a new read
     /// if the data's version was. A write that its client gave up with the lease needs a new
-    /// lease too. Returns `None` for any other write.
+    /// lease too. Returns `None` for any other write, and if the client had stopped waiting.
     pub(crate) fn start_over(shown: &ShownScenario, message: MessageName) -> Option<Self> {
         let (path, write) = write_step(shown, message)?;
         let mut rows = shown.run().report.table.rows_of(message);
         let failure = rows.find(|row| {
             matches!(row.status, Status::Decided(Outcome::Rejected) | Status::Missing(_))
         })?;
+        if is_unheard_rejection(shown.run(), failure) {
+            return None;
+        }
+
         match failure.grounds.first()? {
             Ground::Version { .. } => {
                 let is_on = write.on_failure == Some(WriteElse::Again);
@@ -90,6 +96,20 @@ impl Experiment {
         let settings = if is_on { vec![set("on_loss", "stop")] } else { settings };
         Self { is_on, toggle: ClientEdit::Keywords(settings) }
     }
+}
+
+/// Returns whether a write was rejected after its client had given up waiting for the answer.
+pub(super) fn is_unheard_rejection(run: &Run, row: &Row) -> bool {
+    let is_rejected = row.status == Status::Decided(Outcome::Rejected);
+    let Some(sent) = row.sent_record.filter(|_| is_rejected && !row.is_duplicate) else {
+        return false;
+    };
+    let Some(client) = run.report.history.clients.get(row.client.index()) else { return false };
+    let mut meanwhile = client.notes.iter().filter(|it| (sent..row.record).contains(&it.record));
+    meanwhile.any(|it| {
+        let Note::RequestFailed { request, error, is_final } = it.note else { return false };
+        is_final && error == RequestError::TimedOut && Some(request) == row.request
+    })
 }
 
 /// Returns the step that sends a write under a lock service.

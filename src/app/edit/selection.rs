@@ -3,6 +3,7 @@
 //! The drawing has its own names for what can be clicked and dragged: items, knobs and lanes. This
 //! module converts between those, a [`Selection`], and the edits that a drag makes.
 
+use crate::app::edit::experiment::is_unheard_rejection;
 use crate::app::edit::group::{move_transfer, remove_transfer};
 use crate::app::edit::tab::{Tab, editable_processes, process_name};
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
@@ -164,7 +165,14 @@ impl Selection {
                 let faults = edit::message_fault_indexes(scenario, name).into_iter();
                 paths.extend(faults.map(|index| Self::Fault(index).path(scenario)));
                 let mut rows = run.report.table.rows_of(name).filter(|_| !name.reply);
-                let sentences = |row: &Row| row.sentences(&run.plan.run_info);
+                let sentences = |row: &Row| {
+                    let mut text = row.sentences(&run.plan.run_info);
+                    if is_unheard_rejection(run, row) {
+                        let client = run.name(row.client);
+                        text += &format!(" {client} had timed out, and never learns the answer.");
+                    }
+                    text
+                };
                 paragraphs.extend(rows.by_ref().take(MAX_ROWS).map(sentences));
                 paragraphs.extend(rows.next().map(|_| "The table has more.".to_owned()));
             }

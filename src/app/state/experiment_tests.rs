@@ -3,7 +3,8 @@
 use crate::app::code::{peers, warning_text};
 use crate::app::command::Command;
 use crate::app::edit::experiment::Experiment;
-use crate::app::edit::{ClientEdit, Edit, NewStep, PauseEdit, PauseRef, StepEdit};
+use crate::app::edit::selection::Selection;
+use crate::app::edit::{ClientEdit, Edit, MessageEdit, NewStep, PauseEdit, PauseRef, StepEdit};
 use crate::app::state::{App, page};
 use leaseline_engine::Verdict;
 use leaseline_engine::model::resource::Check;
@@ -90,6 +91,20 @@ fn fencing_and_starting_over_end_the_default_run_at_170() {
     edit_program(&mut app, experiment.toggle);
     assert_eq!(balance(&app), 170);
     assert!(Experiment::start_over(app.shown(), WRITE).unwrap().is_on);
+}
+
+#[test]
+fn starting_over_is_offered_only_if_the_client_hears_of_the_rejection() {
+    for (seconds, is_heard) in [(4, true), (6, false)] {
+        let mut app = page("two-deposits");
+        app.apply(Command::Edit(Edit::Fencing(true)));
+        let delay = MessageEdit::Delay(Duration::from_seconds(seconds));
+        app.apply(Command::Edit(Edit::Message(WRITE, delay)));
+
+        assert_eq!(Experiment::start_over(app.shown(), WRITE).is_some(), is_heard);
+        let answer = &Selection::Message(WRITE).effects(app.shown())[0];
+        assert_eq!(answer.ends_with("A had timed out, and never learns the answer."), !is_heard);
+    }
 }
 
 #[test]
