@@ -127,6 +127,15 @@ test("each attribute can be set as React sets it, and reaches the frame", async 
   );
   assert.equal((await liveFrame(page)).url(), `${shared.url}/v1/frame.html?${query}#1.abc`);
   assert.equal((await page.getByTitle("Mine").boundingBox()).height, 300);
+
+  await page.evaluate(() => {
+    const element = document.querySelector("lease-timeline");
+    element.setAttribute("height", 400);
+    element.removeAttribute("edit");
+    element.edit = false;
+  });
+  assert.match((await liveFrame(page)).url(), /&edit=0&/);
+  assert.equal(await height(page), 400);
 });
 
 test("a figure that needs more room stays a picture, unless it is alone on its line", async (t) => {
@@ -206,6 +215,26 @@ test("a figure in a grid takes no cell, and moves with the text above it", async
     await page.locator("iframe").boundingBox(),
     await page.locator("#grid > img").boundingBox(),
   );
+});
+
+test("a figure in a flexbox is cut off by the box that it scrolls in", async (t) => {
+  const page = await openHost(
+    t,
+    `<textarea rows="10"></textarea>
+    <div id="box"><p id="row"><img src="a.leaseline.svg"><i>Caption</i></p></div>`,
+  );
+  await liveFrame(page);
+  await page.evaluate(async () => {
+    window.row.style.display = "flex";
+    window.box.style.cssText = "overflow: auto; height: 100px";
+    window.box.scrollTop = 100;
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+  });
+  const { x, y } = await page.locator("#box").boundingBox();
+  const tagAt = (point) =>
+    page.evaluate(({ x, y }) => document.elementFromPoint(x, y).localName, point);
+  assert.equal(await tagAt({ x: x + 20, y: y + 20 }), "lease-timeline");
+  assert.equal(await tagAt({ x: x + 20, y: y - 20 }), "textarea");
 });
 
 test("the placeholder shows until the frame responds, and in print", async (t) => {

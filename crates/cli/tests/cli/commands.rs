@@ -191,6 +191,8 @@ fn output_fits_a_terminal() {
 fn a_file_is_not_overwritten_or_misnamed() {
     let existing = file("existing.json", &one_write("{}"));
     assert_bad_input(&leaseline(&["new", "redis", "-o", &existing]), &["already exists"]);
+    let figure = existing.replace(".json", ".leaseline.svg");
+    assert_bad_input(&leaseline(&["new", "redis", "-o", &figure]), &["writes JSON"]);
     let image = file("figure.png", "");
     assert_bad_input(&leaseline(&["svg", "two-deposits", "-o", &image]), &["For a PNG"]);
 }
