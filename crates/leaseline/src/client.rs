@@ -24,8 +24,7 @@ use crate::json::{Setting, time};
 #[derive(Clone, Debug)]
 #[must_use]
 pub struct Client {
-    /// The client's part of the scenario file, except for its steps.
-    keys: Value,
+    name: String,
     steps: Vec<Step>,
     pub(crate) settings: Vec<Setting>,
 }
@@ -39,13 +38,12 @@ struct Step {
 impl Client {
     /// Creates a client without steps. Its name must be unique in its scenario.
     pub fn new(name: &str) -> Self {
-        Self { keys: json!({ "name": name }), steps: Vec::new(), settings: Vec::new() }
+        Self { name: name.to_owned(), steps: Vec::new(), settings: Vec::new() }
     }
 
     /// Starts the program this long after the run has started.
-    pub fn starts_at(mut self, at: Duration) -> Self {
-        self.keys["starts"] = time(at).into();
-        self
+    pub fn starts_at(self, at: Duration) -> Self {
+        self.set("/starts", time(at))
     }
 
     /// Like [`Scenario::set`](crate::Scenario::set), with a pointer that starts at this client.
@@ -140,8 +138,6 @@ impl Client {
     /// Returns the client's part of the scenario file, without its settings.
     pub(crate) fn to_json(&self) -> Value {
         let steps = self.steps.iter().map(|Step { kind, options }| json!({ *kind: options }));
-        let mut keys = self.keys.clone();
-        keys["steps"] = steps.collect();
-        keys
+        json!({ "name": self.name, "steps": steps.collect::<Value>() })
     }
 }

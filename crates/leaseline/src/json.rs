@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use serde_json::{Value, json};
+use json_patch::jsonptr::Pointer;
+use serde_json::Value;
 
 /// Formats a duration exactly, so that the parser decides whether it is allowed.
 pub(crate) fn time(duration: Duration) -> String {
@@ -18,39 +19,17 @@ pub(crate) struct Setting {
 }
 
 impl Setting {
-    /// Puts the value into `file`, and creates the objects and lists that lead to it. The error
-    /// says why there is no such place.
+    /// Puts the value into `file`, and creates the objects and lists that lead to it.
     pub(crate) fn apply(&self, file: &mut Value) -> Result<(), String> {
         let Self { pointer, value } = self;
-        let Some(keys) = pointer.strip_prefix('/') else {
-            return Err(format!("{pointer}: must start with a slash, as in /service/ttl"));
-        };
-
-        let mut place = file;
-        for key in keys.split('/') {
-            if place.is_null() {
-                *place = if key == "-" { json!([]) } else { json!({}) };
-            }
-            place = match place {
-                Value::Object(object) => {
-                    let key = key.replace("~1", "/").replace("~0", "~");
-                    object.entry(key).or_insert(Value::Null)
-                }
-                Value::Array(items) => item(items, key).map_err(|it| format!("{pointer}: {it}"))?,
-                other => return Err(format!("{pointer}: {other} has no key \"{key}\"")),
-            };
+        let path = Pointer::parse(pointer)
+            .map_err(|_| format!("{pointer}: must be a JSON Pointer, such as /service/ttl"))?;
+        // Assigning would replace the value that is in the way, and say nothing.
+        if path.resolve(file).is_err_and(|error| error.is_unreachable()) {
+            return Err(format!("{pointer}: leads into a value that has no keys"));
         }
-        place.clone_from(value);
+        path.assign(file, value.clone())
+            .map_err(|_| format!("{pointer}: needs the index of an item, or - to append one"))?;
         Ok(())
     }
-}
-
-/// Returns the item with the index `key`, or a new one for `-`.
-fn item<'a>(items: &'a mut Vec<Value>, key: &str) -> Result<&'a mut Value, String> {
-    let length = items.len();
-    if key == "-" {
-        return Ok(items.push_mut(Value::Null));
-    }
-    let item = key.parse().ok().and_then(|index: usize| items.get_mut(index));
-    item.ok_or_else(|| format!("needs an index below {length}, or - to append (found \"{key}\")"))
 }

@@ -53,12 +53,8 @@
 //!
 //! # Adding the dependency
 //!
-//! The crate is not in a registry. Depend on its Git repository, or on a clone of it:
-//!
-//! ```toml
-//! [dev-dependencies]
-//! leaseline = { git = "file:///path/to/your/clone" }
-//! ```
+//! The crate is not in a registry. Run `cargo add --dev leaseline --git URL`, where `URL` is its Git
+//! repository, or `file://` and the path of a clone.
 //!
 //! It turns on the feature `preserve_order` of `serde_json`, which Cargo applies to your own use of
 //! that crate in the same build.
@@ -88,8 +84,3 @@ pub const fn secs(seconds: u64) -> Duration {
 pub const fn millis(milliseconds: u64) -> Duration {
     Duration::from_millis(milliseconds)
 }
-
-/// Compiles and runs the README's example.
-#[cfg(doctest)]
-#[doc = include_str!("../../../README.md")]
-struct Readme;

@@ -71,8 +71,8 @@ pub enum Decision {
 impl Run {
     pub(crate) fn of(scenario: &engine::Scenario) -> Result<Self, Error> {
         let run = scenario.explain().map_err(Error::new)?;
-        let rows =
-            run.report.table.rows.iter().filter(|row| !matches!(row.intent, Intent::Read(_)));
+        let rows = run.report.table.rows.iter();
+        let rows = rows.filter(|row| !matches!(row.intent, Intent::Read(_)));
         let writes = rows.map(|row| Write::new(row, &run.plan.run_info)).collect();
         Ok(Self { scenario: Scenario::from_value(print(scenario)), run, writes })
     }

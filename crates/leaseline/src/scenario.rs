@@ -114,8 +114,8 @@ impl Scenario {
         let index = self.file["clients"].as_array().map_or(0, Vec::len);
         self = self.append("clients", client.to_json());
         for Setting { pointer, value } in client.settings {
-            self =
-                self.set(&format!("/clients/{index}/{}", pointer.trim_start_matches('/')), value);
+            let keys = pointer.trim_start_matches('/');
+            self = self.set(&format!("/clients/{index}/{keys}"), value);
         }
         self
     }

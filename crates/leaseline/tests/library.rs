@@ -123,9 +123,9 @@ fn the_file_has_only_what_was_asked_for() {
 fn a_mistake_is_reported_with_its_place() {
     let story = || story(Check::None);
     for (scenario, place) in [
-        (story().set("service/ttl", "1s"), "service/ttl: must start with a slash"),
-        (story().set("/clients/2/name", "C"), "/clients/2/name: needs an index below 2"),
-        (story().set("/service/ttl/x", 1), "/service/ttl/x: \"10s\" has no key \"x\""),
+        (story().set("service/ttl", "1s"), "service/ttl: must be a JSON Pointer"),
+        (story().set("/clients/3/name", "C"), "/clients/3/name: needs the index of an item"),
+        (story().set("/service/ttl/x", 1), "/service/ttl/x: leads into a value"),
         (story().crash("C", secs(1)), "faults[0].crash.process: "),
         (story().client(Client::new("C").pause(secs(1))), "clients[2].pauses[0]"),
         (story().delay("A.write#1", Duration::from_nanos(1)), "faults[0].delay.by: "),

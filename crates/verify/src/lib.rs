@@ -25,3 +25,8 @@ pub fn cases<T: From<u8> + std::ops::Div<Output = T>>(full: T) -> T {
     let is_sample = std::env::var_os("LEASELINE_CASES").is_some_and(|value| value == "sample");
     if is_sample { full / T::from(5) } else { full }
 }
+
+/// Compiles and runs the README's example.
+#[cfg(doctest)]
+#[doc = include_str!("../../../README.md")]
+struct Readme;
