@@ -1,4 +1,4 @@
-// A figure's way from the Embed dialog into notes on another origin. Native tests cover its file.
+// A figure's way from the Share dialog into notes on another origin. Native tests cover its file.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
