@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::json::{Setting, time};
+use crate::json::{Draft, time};
 
 /// A process that runs a program under the lock.
 ///
@@ -23,22 +23,12 @@ use crate::json::{Setting, time};
 /// ```
 #[derive(Clone, Debug)]
 #[must_use]
-pub struct Client {
-    name: String,
-    steps: Vec<Step>,
-    pub(crate) settings: Vec<Setting>,
-}
-
-#[derive(Clone, Debug)]
-struct Step {
-    kind: &'static str,
-    options: Value,
-}
+pub struct Client(pub(crate) Draft);
 
 impl Client {
     /// Creates a client without steps. Its name must be unique in its scenario.
     pub fn new(name: &str) -> Self {
-        Self { name: name.to_owned(), steps: Vec::new(), settings: Vec::new() }
+        Self(Draft::new(json!({ "name": name, "steps": [] })))
     }
 
     /// Starts the program this long after the run has started.
@@ -48,7 +38,7 @@ impl Client {
 
     /// Like [`Scenario::set`](crate::Scenario::set), with a pointer that starts at this client.
     pub fn set(mut self, pointer: &str, value: impl Into<Value>) -> Self {
-        self.settings.push(Setting { pointer: pointer.to_owned(), value: value.into() });
+        self.0.set(pointer, value.into());
         self
     }
 
@@ -112,15 +102,17 @@ impl Client {
     /// Freezes the whole process for `duration` right after the previous step, as a garbage
     /// collector can. It does not renew its lease meanwhile, and does not notice the pause.
     ///
-    /// Before the first step, use [`Self::pause_at`].
+    /// Before the first step, use [`Self::pause_at`]. Two pauses in a row overlap, and do not add up.
     pub fn pause(self, duration: Duration) -> Self {
+        let steps = self.0.value["steps"].as_array().into_iter().flatten();
+        let kinds = steps.filter_map(|step| step.as_object()?.keys().next());
+        // The format numbers both ways to acquire together.
+        let kinds: Vec<_> = kinds.map(|kind| kind.trim_start_matches("try_")).collect();
+
         let mut pause = json!({ "for": time(duration) });
-        if let Some(previous) = self.steps.last() {
-            // The format numbers both ways to acquire together.
-            let kind_of = |step: &Step| step.kind.trim_start_matches("try_");
-            let kind = kind_of(previous);
-            let number = self.steps.iter().filter(|step| kind_of(step) == kind).count();
-            pause["after"] = format!("{kind}#{number}").into();
+        if let Some(previous) = kinds.last() {
+            let number = kinds.iter().filter(|kind| *kind == previous).count();
+            pause["after"] = format!("{previous}#{number}").into();
         }
         self.set("/pauses/-", pause)
     }
@@ -130,14 +122,7 @@ impl Client {
         self.set("/pauses/-", json!({ "at": time(at), "for": time(duration) }))
     }
 
-    fn step(mut self, kind: &'static str, options: Value) -> Self {
-        self.steps.push(Step { kind, options });
-        self
-    }
-
-    /// Returns the client's part of the scenario file, without its settings.
-    pub(crate) fn to_json(&self) -> Value {
-        let steps = self.steps.iter().map(|Step { kind, options }| json!({ *kind: options }));
-        json!({ "name": self.name, "steps": steps.collect::<Value>() })
+    fn step(self, kind: &str, options: Value) -> Self {
+        self.set("/steps/-", json!({ kind: options }))
     }
 }

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use json_patch::jsonptr::Pointer;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Formats a duration exactly, so that the parser decides whether it is allowed.
 pub(crate) fn time(duration: Duration) -> String {
@@ -11,25 +10,47 @@ pub(crate) fn time(duration: Duration) -> String {
     format!("{}s", exact.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// A value for the place that a JSON Pointer (RFC 6901) names.
+/// A scenario file, or a client's part of one, as it is being built.
 #[derive(Clone, Debug)]
-pub(crate) struct Setting {
-    pub pointer: String,
+pub(crate) struct Draft {
     pub value: Value,
+    /// One line for each pointer that led nowhere.
+    pub mistakes: Vec<String>,
 }
 
-impl Setting {
-    /// Puts the value into `file`, and creates the objects and lists that lead to it.
-    pub(crate) fn apply(&self, file: &mut Value) -> Result<(), String> {
-        let Self { pointer, value } = self;
-        let path = Pointer::parse(pointer)
-            .map_err(|_| format!("{pointer}: must be a JSON Pointer, such as /service/ttl"))?;
-        // Assigning would replace the value that is in the way, and say nothing.
-        if path.resolve(file).is_err_and(|error| error.is_unreachable()) {
-            return Err(format!("{pointer}: leads into a value that has no keys"));
+impl Draft {
+    pub(crate) fn new(value: Value) -> Self {
+        Self { value, mistakes: Vec::new() }
+    }
+
+    /// Puts `value` at a JSON Pointer, and creates the objects and lists that lead to it.
+    pub(crate) fn set(&mut self, pointer: &str, value: Value) {
+        let keys = pointer.strip_prefix('/').ok_or_else(|| "must start with a slash".to_owned());
+        match keys.and_then(|keys| keys.split('/').try_fold(&mut self.value, child)) {
+            Ok(place) => *place = value,
+            Err(problem) => self.mistakes.push(format!("{pointer}: {problem}")),
         }
-        path.assign(file, value.clone())
-            .map_err(|_| format!("{pointer}: needs the index of an item, or - to append one"))?;
-        Ok(())
+    }
+}
+
+fn child<'a>(parent: &'a mut Value, key: &str) -> Result<&'a mut Value, String> {
+    let index = key.parse::<usize>().ok();
+    if parent.is_null() {
+        *parent = if key == "-" || index.is_some() { json!([]) } else { json!({}) };
+    }
+    match parent {
+        Value::Object(object) => {
+            let key = key.replace("~1", "/").replace("~0", "~");
+            Ok(object.entry(key).or_insert(Value::Null))
+        }
+        Value::Array(items) => {
+            if key == "-" {
+                return Ok(items.push_mut(Value::Null));
+            }
+            let length = items.len();
+            let item = index.and_then(|index| items.get_mut(index));
+            item.ok_or_else(|| format!("no item {key} in a list of {length}; - appends one"))
+        }
+        other => Err(format!("{other} has no key \"{key}\"")),
     }
 }

@@ -10,6 +10,7 @@ use leaseline_engine::trace::RunInfo;
 use leaseline_engine::trace::describe::plain;
 use leaseline_engine::{self as engine, Fate, Outcome};
 
+use crate::json::Draft;
 use crate::{Error, Scenario};
 
 /// One simulated execution of a [`Scenario`].
@@ -30,7 +31,7 @@ pub enum Verdict {
     Harmful,
 }
 
-/// One delivery of a write, or writes that were not sent: a row of the page's table.
+/// One delivery of a write, or writes that were not sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Write {
@@ -74,7 +75,7 @@ impl Run {
         let rows = run.report.table.rows.iter();
         let rows = rows.filter(|row| !matches!(row.intent, Intent::Read(_)));
         let writes = rows.map(|row| Write::new(row, &run.plan.run_info)).collect();
-        Ok(Self { scenario: Scenario::from_value(print(scenario)), run, writes })
+        Ok(Self { scenario: Scenario(Draft::new(print(scenario))), run, writes })
     }
 
     /// Returns whether the run did harm.
@@ -115,11 +116,16 @@ impl Run {
     ///
     /// # Panics
     ///
-    /// Panics with the events of the run if it did, or if one of its pauses or faults never happened.
-    /// A mistyped fault would otherwise pass for one that did no harm.
+    /// Panics with the events of the run if it did. It also panics if the run was cut short, or if
+    /// one of its pauses or faults never happened, so that a mistake does not pass for safety.
     #[track_caller]
     pub fn assert_harmless(&self) {
         assert!(self.verdict() == Verdict::Harmless, "the run did harm:\n\n{self}");
+        let report = &self.run.report;
+        let is_cut_off = report.history.is_truncated || report.cut_off_clause.is_some();
+        let is_open = self.writes.iter().any(|write| write.decision == Decision::Undecided);
+        assert!(!is_cut_off && !is_open, "the run ended too soon to tell:\n\n{self}");
+
         let mut paths = self.run.warnings.iter().map(|warning| &warning.path);
         let has_idle_fault = paths.any(|it| it.starts_with("faults[") || it.contains(".pauses["));
         assert!(!has_idle_fault, "a pause or a fault had no effect:\n\n{self}");

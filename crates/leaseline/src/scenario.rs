@@ -8,7 +8,7 @@ use leaseline_analysis::explore::Options;
 use leaseline_engine as engine;
 use serde_json::{Value, json};
 
-use crate::json::{Setting, time};
+use crate::json::{Draft, time};
 use crate::{Client, Exploration, Run};
 
 /// A lock service, its clients, the resources that they write to, and what goes wrong.
@@ -26,11 +26,7 @@ use crate::{Client, Exploration, Run};
 /// message that is not sent, is among the run's [warnings](Run::warnings).
 #[derive(Clone, Debug)]
 #[must_use]
-pub struct Scenario {
-    /// The scenario file, before `settings`.
-    file: Value,
-    settings: Vec<Setting>,
-}
+pub struct Scenario(pub(crate) Draft);
 
 /// What a resource checks before it accepts a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +66,7 @@ impl fmt::Debug for Error {
 impl Default for Scenario {
     /// Creates a scenario without clients, whose leases last as long as the lock service's default.
     fn default() -> Self {
-        Self::from_value(json!({ "leaseline": 1 }))
+        Self(Draft::new(json!({ "leaseline": 1 })))
     }
 }
 
@@ -80,18 +76,14 @@ impl Scenario {
         Self::default().set("/service/ttl", time(ttl))
     }
 
-    /// Reads a scenario file, such as one that the page has saved.
+    /// Reads a scenario file, such as one that Leaseline's web page has saved.
     ///
     /// # Errors
     ///
     /// Fails if `text` is not a valid scenario.
     pub fn from_json(text: &str) -> Result<Self, Error> {
         let document = engine::Document::parse(text).map_err(Error::new)?;
-        Ok(Self::from_value(document.value))
-    }
-
-    pub(crate) fn from_value(file: Value) -> Self {
-        Self { file, settings: Vec::new() }
+        Ok(Self(Draft::new(document.value)))
     }
 
     /// Adds something that the lock should protect, such as a table or a payment API.
@@ -106,22 +98,20 @@ impl Scenario {
             Check::IdempotencyKey => "idempotency-key",
             Check::LockKey => "lock-key",
         };
-        self.append("resources", json!({ "name": name, "check": check }))
+        self.set("/resources/-", json!({ "name": name, "check": check }))
     }
 
     /// Adds a client.
     pub fn client(mut self, client: Client) -> Self {
-        let index = self.file["clients"].as_array().map_or(0, Vec::len);
-        self = self.append("clients", client.to_json());
-        for Setting { pointer, value } in client.settings {
-            let keys = pointer.trim_start_matches('/');
-            self = self.set(&format!("/clients/{index}/{keys}"), value);
-        }
-        self
+        let Draft { value, mistakes } = client.0;
+        let name = &value["name"];
+        self.0.mistakes.extend(mistakes.iter().map(|mistake| format!("client {name}: {mistake}")));
+        self.set("/clients/-", value)
     }
 
     /// Sets any key of the scenario format, by its JSON Pointer. Lists count from 0, and `-` appends
     /// to one. A time is a string with a unit, and a list or an object is a `serde_json::Value`.
+    /// Calls take effect in their order, so add a client or a resource before you set its keys.
     ///
     /// | Pointer | Example | Meaning |
     /// |---|---|---|
@@ -145,7 +135,7 @@ impl Scenario {
     /// assert!(error.to_string().contains(r#"did you mean "system"?"#));
     /// ```
     pub fn set(mut self, pointer: &str, value: impl Into<Value>) -> Self {
-        self.settings.push(Setting { pointer: pointer.to_owned(), value: value.into() });
+        self.0.set(pointer, value.into());
         self
     }
 
@@ -164,46 +154,46 @@ impl Scenario {
     /// # Ok::<(), leaseline::Error>(())
     /// ```
     pub fn delay(self, message: &str, by: Duration) -> Self {
-        self.append("faults", json!({ "delay": { "message": message, "by": time(by) } }))
+        self.set("/faults/-", json!({ "delay": { "message": message, "by": time(by) } }))
     }
 
     /// Loses a [message](Self#names-in-faults).
     pub fn drop(self, message: &str) -> Self {
-        self.append("faults", json!({ "drop": { "message": message } }))
+        self.set("/faults/-", json!({ "drop": { "message": message } }))
     }
 
     /// Delivers a [message](Self#names-in-faults) a second time, this long after the first.
     pub fn duplicate(self, message: &str, after: Duration) -> Self {
         let duplicate = json!({ "message": message, "after": time(after) });
-        self.append("faults", json!({ "duplicate": duplicate }))
+        self.set("/faults/-", json!({ "duplicate": duplicate }))
     }
 
     /// Crashes a [process](Self#names-in-faults) for good. A client does not release its lock.
     pub fn crash(self, process: &str, at: Duration) -> Self {
-        self.append("faults", json!({ "at": time(at), "crash": { "process": process } }))
+        self.set("/faults/-", json!({ "at": time(at), "crash": { "process": process } }))
     }
 
     /// Crashes a [process](Self#names-in-faults), and starts it again after `downtime`. A client
     /// that had not finished reruns its program.
     pub fn restart(self, process: &str, at: Duration, downtime: Duration) -> Self {
         let crash = json!({ "process": process, "restart_after": time(downtime) });
-        self.append("faults", json!({ "at": time(at), "crash": crash }))
+        self.set("/faults/-", json!({ "at": time(at), "crash": crash }))
     }
 
     /// Shuts a client down cleanly, as SIGTERM does.
     pub fn shut_down(self, client: &str, at: Duration) -> Self {
-        self.append("faults", json!({ "at": time(at), "shutdown": { "process": client } }))
+        self.set("/faults/-", json!({ "at": time(at), "shutdown": { "process": client } }))
     }
 
     /// Cuts the link between two [processes](Self#names-in-faults), in both directions.
     pub fn partition(self, one: &str, other: &str, at: Duration, duration: Duration) -> Self {
         let link = json!({ "between": [one, other] });
-        self.append("faults", json!({ "at": time(at), "for": time(duration), "partition": link }))
+        self.set("/faults/-", json!({ "at": time(at), "for": time(duration), "partition": link }))
     }
 
     /// Freezes the lock service, while its clock keeps running.
     pub fn stall_service(self, at: Duration, duration: Duration) -> Self {
-        self.append("faults", json!({ "at": time(at), "for": time(duration), "service": "stall" }))
+        self.set("/faults/-", json!({ "at": time(at), "for": time(duration), "service": "stall" }))
     }
 
     /// Simulates the scenario, with exactly its own pauses and faults.
@@ -228,7 +218,7 @@ impl Scenario {
         Exploration::new(conclusion)
     }
 
-    /// Returns the scenario as a file. Paste it onto the page to see its timeline.
+    /// Returns the scenario as a file. Paste it onto Leaseline's web page to see its timeline.
     ///
     /// # Errors
     ///
@@ -237,19 +227,10 @@ impl Scenario {
         Ok(format!("{:#}", self.parse()?.value))
     }
 
-    fn append(mut self, list: &str, item: Value) -> Self {
-        match &mut self.file[list] {
-            Value::Array(items) => items.push(item),
-            missing => *missing = json!([item]),
-        }
-        self
-    }
-
     fn parse(&self) -> Result<engine::Document, Error> {
-        let mut file = self.file.clone();
-        for setting in &self.settings {
-            setting.apply(&mut file).map_err(Error)?;
+        if !self.0.mistakes.is_empty() {
+            return Err(Error(self.0.mistakes.join("\n")));
         }
-        engine::Document::from_value(file).map_err(Error::new)
+        engine::Document::from_value(self.0.value.clone()).map_err(Error::new)
     }
 }

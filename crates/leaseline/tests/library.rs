@@ -38,8 +38,8 @@ fn each_step_is_its_json_and_can_be_followed_by_a_pause() {
         ),
     ] {
         let scenario = Scenario::with_lease(secs(200))
-            .set("/resources/0/initial", 5)
             .resource("storage", Check::None)
+            .set("/resources/0/initial", 5)
             .client(client.pause(secs(1)).work(secs(2)));
         assert_eq!(file(&scenario)["clients"][0]["steps"][2], step);
 
@@ -123,9 +123,11 @@ fn the_file_has_only_what_was_asked_for() {
 fn a_mistake_is_reported_with_its_place() {
     let story = || story(Check::None);
     for (scenario, place) in [
-        (story().set("service/ttl", "1s"), "service/ttl: must be a JSON Pointer"),
-        (story().set("/clients/3/name", "C"), "/clients/3/name: needs the index of an item"),
-        (story().set("/service/ttl/x", 1), "/service/ttl/x: leads into a value"),
+        (story().set("service/ttl", "1s"), "service/ttl: must start with a slash"),
+        (story().set("/clients/2/name", "C"), "/clients/2/name: no item 2 in a list of 2"),
+        (story().set("/faults/3/at", "1s"), "/faults/3/at: no item 3 in a list of 0"),
+        (story().client(Client::new("C").set("starts", "1s")), "client \"C\": starts: must start"),
+        (story().set("/service/ttl/x", 1), "/service/ttl/x: \"10s\" has no key \"x\""),
         (story().crash("C", secs(1)), "faults[0].crash.process: "),
         (story().client(Client::new("C").pause(secs(1))), "clients[2].pauses[0]"),
         (story().delay("A.write#1", Duration::from_nanos(1)), "faults[0].delay.by: "),
@@ -172,4 +174,21 @@ fn a_failed_assertion_prints_a_harmful_run_that_can_be_rerun() {
 #[should_panic = "a pause or a fault had no effect"]
 fn a_mistyped_fault_does_not_pass_for_a_harmless_one() {
     story(Check::Token).delay("A.write#2", secs(1)).run().unwrap().assert_harmless();
+}
+
+#[test]
+#[should_panic = "the run ended too soon to tell"]
+fn a_run_that_ends_before_the_harm_does_not_pass_for_a_harmless_one() {
+    let delayed = Scenario::with_lease(secs(10))
+        .resource("storage", Check::None)
+        .client(Client::new("A").acquire().write("a"))
+        .delay("A.write#1", secs(15));
+    delayed.set("/until", "12s").run().unwrap().assert_harmless();
+}
+
+#[test]
+fn calls_take_effect_in_their_order() {
+    let scenario = story(Check::None).crash("A", secs(1)).set("/faults", json!([]));
+    let faults = json!([{ "drop": { "message": "A.write#1" } }]);
+    assert_eq!(file(&scenario.drop("A.write#1"))["faults"], faults);
 }
