@@ -106,7 +106,7 @@ const playgroundChecks = (driver, url) => ({
   async draw() {
     await drag(driver, testId("line-B"), -150, -100);
     await find(driver, testId("pause-B-1"));
-    await press(driver, testId("remove"));
+    await press(driver, testId("undo"));
   },
   async drag() {
     const { width } = await measure(driver, find(driver, testId("pause-A-1-body")));
