@@ -5,7 +5,7 @@
 // Prerendering needs a native build of the engine, which takes about as long as the page's own. So
 // `trunk serve` goes without placeholders, and leaves the pictures to scripts/background.mjs.
 import { execSync, spawn, spawnSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCards } from "./cards.mjs";
 import { CHAPTER_FILES, writeChapter, writePendingChapter } from "./chapter.mjs";
@@ -13,7 +13,10 @@ import {
   setPreviewUrls,
   injectGallery,
   addContentSecurityPolicy,
+  findStartup,
   isServedByTrunk,
+  linkedFiles,
+  requireFiles,
   writeIncidents,
   writeStandaloneManifest,
 } from "./hosting.mjs";
@@ -30,7 +33,8 @@ const fail = (reason) => {
 const staging =
   process.env.TRUNK_STAGING_DIR ?? fail("TRUNK_STAGING_DIR is not set; trunk sets it");
 const file = path.join(staging, "index.html");
-let html = readFileSync(file, "utf8");
+const trunkHtml = readFileSync(file, "utf8");
+let html = trunkHtml;
 const inject = (name, text) => {
   const marker = `<!-- ${name} -->`;
   if (html.split(marker).length !== 2) fail(`index.html must contain ${marker} exactly once`);
@@ -102,30 +106,36 @@ function withoutPlaceholders(page) {
   return bare === page ? fail("index.html must mark its placeholders") : bare;
 }
 
+const { marker, bindings, wasm } = findStartup(html);
+requireFiles(staging, [bindings, wasm, ...linkedFiles(html)]);
+
 if (IS_RELEASE) prepareReleaseTools();
 
 const isPrerendered = IS_RELEASE || !isServedByTrunk(html);
 if (isPrerendered) prerender();
 else prerenderInBackground();
 
-const wasm =
-  readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ??
-  fail("trunk built no page module");
-const bindings = wasm.replace("_bg.wasm", ".js");
 if (IS_RELEASE) {
   // A static import would make `trunk serve` need the npm packages.
-  const { bundleLoader, bundlePolyfill, compressModule, minifyPage, startDownloadEarly } =
-    await import("./startup.mjs");
+  const {
+    bundleLoader,
+    bundlePolyfill,
+    compressModule,
+    minifyInlineScripts,
+    minifyLinkedFiles,
+    startDownloadEarly,
+  } = await import("./startup.mjs");
   compressModule(staging, wasm);
   inject(
-    "startup",
+    marker,
     `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`,
   );
   bundlePolyfill(staging);
-  html = minifyPage(startDownloadEarly(html, wasm), staging);
+  minifyLinkedFiles(trunkHtml, staging);
+  html = minifyInlineScripts(startDownloadEarly(html, wasm));
 } else {
   inject(
-    "startup",
+    marker,
     `<script type="module">
       import init, { startPage } from "./${bindings}";
       window.leaselineBindings = "${bindings}";
@@ -143,4 +153,4 @@ const index = setPreviewUrls(isPrerendered ? html : frame, process.env.LEASELINE
 writeFileSync(file, addContentSecurityPolicy(index));
 writeIncidents(staging);
 writeCards(staging);
-writeStandaloneManifest(staging);
+writeStandaloneManifest(staging, trunkHtml, { isRelease: IS_RELEASE });

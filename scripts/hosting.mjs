@@ -1,6 +1,6 @@
-// Prepares the build for static hosting. Called by scripts/first-paint.mjs.
+// Prepares the build for static hosting.
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
 /** Inserts the index of placeholder images into the page's inline script. */
@@ -35,31 +35,56 @@ export function writeIncidents(dir) {
   writeFileSync(path.join(dir, "incidents.json"), JSON.stringify(documents));
 }
 
-/** Lists the files that www/standalone.js packs into a single HTML file. */
-export function writeStandaloneManifest(dir) {
-  const html = readFileSync(path.join(dir, "index.html"), "utf8");
-  const linked = (pattern) =>
-    [...html.matchAll(pattern)].map(([, url]) => path.posix.basename(url));
-  const files = listFiles(dir);
-  const find = (pattern) => {
-    const found = files.filter((file) => pattern.test(file));
-    if (found.length === 0) throw new Error(`the build has no file that matches ${pattern}`);
-    return found;
-  };
-  const [bindings, wasm] = find(/^leaseline-web-\w+\.(js|wasm)$/);
-  const manifest = {
-    icon: find(/^icon.*\.svg$/)[0],
-    styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
-    scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
-    bindings,
-    wasm,
-    // Only a release build compresses its module.
-    xzDecoder: files.find((file) => file === "xz.js"),
-    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//]
-      .flatMap(find)
-      .concat(files.filter((file) => file === "popover.js")),
-  };
+/**
+ * Reads the comment that Trunk makes from `pattern_script` in Trunk.toml. Returns its text as `marker`,
+ * and the file names of wasm-bindgen's script and of the module as `bindings` and `wasm`.
+ */
+export function findStartup(html) {
+  const found = /<!-- (?<marker>startup (?<bindings>\S+) (?<wasm>\S+)) -->/.exec(html);
+  if (!found) throw new Error("Trunk did not write the `pattern_script` of Trunk.toml");
+  return found.groups;
+}
+
+/** Returns the names of the files that `html` loads with a link or script tag that contains `filter`. */
+export function linkedFiles(html, filter = "") {
+  return [...html.matchAll(/<(?:link|script)\b[^>]*\s(?:href|src)="([^"]+)"[^>]*>/g)]
+    .filter(([tag]) => tag.includes(filter))
+    .map(([, url]) => path.posix.basename(url));
+}
+
+/** Throws an error that names those of `files` that are not in `dir`. */
+export function requireFiles(dir, files) {
+  const missing = files.filter((file) => !existsSync(path.join(dir, file)));
+  if (missing.length > 0) {
+    throw new Error(`the build refers to files that it lacks: ${missing.join(", ")}`);
+  }
+}
+
+/**
+ * Lists the files in `dir` that www/standalone.js packs into a single HTML file. `html` is the page
+ * as Trunk wrote it. Throws if one of the files is missing.
+ */
+export function writeStandaloneManifest(dir, html, { isRelease }) {
+  const { bindings, wasm } = findStartup(html);
+  const [icon] = linkedFiles(html, 'rel="icon"');
+  const styles = linkedFiles(html, 'rel="stylesheet"');
+  const scripts = ["slides.js", ...linkedFiles(html, "<script")];
+  const cards = listFiles(dir).filter((file) => file.startsWith("cards/"));
+  const data = [icon, "standalone.js", ...cards];
+  const manifest = { icon, styles, scripts, bindings, wasm, data };
+  if (isRelease) {
+    manifest.xzDecoder = "xz.js";
+    data.push("popover.js");
+  }
+
+  requireFiles(dir, Object.values(manifest).flat());
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));
+}
+
+/** Copies a file or a directory, except for the lock file that Trunk 0.22 leaves in a build. */
+export function copyForPublishing(source, target) {
+  const filter = (file) => path.basename(file) !== ".trunk-lock";
+  cpSync(source, target, { recursive: true, dereference: true, filter });
 }
 
 /** Returns the sorted paths of all files under `dir`, relative to `dir`. */

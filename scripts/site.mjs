@@ -4,8 +4,9 @@
 //
 // SITE must not exist yet. Each BUILD is a directory named after its version, such as v1, and is
 // copied unchanged. The root redirects to CURRENT.
-import { cpSync, existsSync, readFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { copyForPublishing } from "./hosting.mjs";
 
 const fail = (reason) => {
   console.error(`site: ${reason}`);
@@ -22,8 +23,7 @@ for (const name of names)
 if (!names.includes(current)) fail(`there is no build for ${current} among ${names.join(", ")}`);
 
 mkdirSync(site, { recursive: true });
-for (const build of builds)
-  cpSync(build, path.join(site, path.basename(build)), { recursive: true });
+for (const build of builds) copyForPublishing(build, path.join(site, path.basename(build)));
 
 // The redirect preserves the query and fragment, except in the no-script fallback.
 writeFileSync(

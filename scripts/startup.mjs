@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { buildSync, transformSync } from "esbuild";
+import { isServedByTrunk, linkedFiles } from "./hosting.mjs";
 
 const BUNDLE_OPTIONS = { bundle: true, format: "esm", minify: true };
 
@@ -27,16 +28,19 @@ export function bundlePolyfill(dir) {
   buildSync({ ...BUNDLE_OPTIONS, stdin, outfile: path.join(dir, "popover.js") });
 }
 
-/** Minifies the style sheets and scripts that `html` links to. Returns it with minified inline scripts. */
-export function minifyPage(html, dir) {
-  for (const [, url, type] of html.matchAll(
-    /<(?:link rel="stylesheet" href|script src)="([^"]+\.(css|js))"/g,
-  )) {
-    const file = path.join(dir, path.posix.basename(url));
-    writeFileSync(file, minify(readFileSync(file), type));
+/** Minifies the style sheets and scripts in `dir` that `html` links to. */
+export function minifyLinkedFiles(html, dir) {
+  for (const name of linkedFiles(html)) {
+    const file = path.join(dir, name);
+    const type = path.extname(name).slice(1);
+    if (type === "css" || type === "js") writeFileSync(file, minify(readFileSync(file), type));
   }
+}
+
+/** Returns `html` with its inline scripts minified. */
+export function minifyInlineScripts(html) {
   // `trunk serve --release` searches its reload script for placeholders, including their quotes.
-  const minifyInline = (script) => (script.includes("{{__TRUNK_") ? script : minify(script, "js"));
+  const minifyInline = (script) => (isServedByTrunk(script) ? script : minify(script, "js"));
   return html.replace(/(?<=<script>)[\s\S]*?(?=<\/script>)/g, minifyInline);
 }
 
@@ -61,7 +65,7 @@ export function startDownloadEarly(html, wasm) {
   // start together share one download, whatever cache headers the host sends.
   const script = `<script>window.leaselineDownload = fetch("${wasm}.xz", { cache: "force-cache" });</script>`;
   // A script that follows a style sheet would wait for the style sheet.
-  const firstStyleSheet = '<link rel="stylesheet"';
-  if (!html.includes(firstStyleSheet)) throw new Error("index.html has no style sheet");
+  const firstStyleSheet = /<link\b[^>]*rel="stylesheet"/;
+  if (!firstStyleSheet.test(html)) throw new Error("index.html has no style sheet");
   return html.replace(firstStyleSheet, (link) => script + link);
 }

@@ -2,12 +2,17 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { setPreviewUrls, injectGallery, addContentSecurityPolicy } from "../../scripts/hosting.mjs";
+import {
+  setPreviewUrls,
+  injectGallery,
+  addContentSecurityPolicy,
+  writeStandaloneManifest,
+} from "../../scripts/hosting.mjs";
 import { SITE } from "../support/server.mjs";
 
 const ASSEMBLER = fileURLToPath(new URL("../../scripts/site.mjs", import.meta.url));
@@ -73,13 +78,59 @@ test("the link preview and the touch icon exist and have their declared sizes", 
   assert.equal(size(/rel="apple-touch-icon" href="([^"]+)"/.exec(html)[1]), "192x192");
 });
 
-test("publishing a version preserves older ones and redirects the root", (t) => {
+function temporaryDirectory(t) {
   const dir = mkdtempSync(path.join(tmpdir(), "leaseline-site-"));
   t.after(() => rmSync(dir, { recursive: true }));
+  return dir;
+}
+
+/** Writes the files of a small build, and returns its page as Trunk would write it. */
+function writeBuild(dir, { bindings, wasm }) {
+  for (const name of [bindings, wasm, "icon-1.svg", "page-2.css", "slides.js", "standalone.js"]) {
+    writeFileSync(path.join(dir, name), "");
+  }
+  const [, pattern] = /^pattern_script = "(.*)"/m.exec(readFileSync("Trunk.toml", "utf8"));
+  const startup = pattern.replace("{js}", bindings).replace("{wasm}", wasm);
+  return `<link rel="icon" href="./icon-1.svg"/><link href="./page-2.css" rel="stylesheet"/>${startup}`;
+}
+
+test("the bindings and the module are told apart, whichever hash sorts first", (t) => {
+  for (const wasm of [
+    "leaseline-web-1_bg.wasm",
+    "leaseline-web-5_bg.wasm",
+    "leaseline-web-9_bg.wasm",
+  ]) {
+    const dir = temporaryDirectory(t);
+    const bindings = "leaseline-web-5.js";
+    writeStandaloneManifest(dir, writeBuild(dir, { bindings, wasm }), { isRelease: false });
+    const manifest = JSON.parse(readFileSync(path.join(dir, "standalone.json"), "utf8"));
+    assert.equal(manifest.bindings, bindings);
+    assert.equal(manifest.wasm, wasm);
+    assert.deepEqual(manifest.styles, ["page-2.css"]);
+  }
+});
+
+test("a build that refers to a missing file fails, and names the file", (t) => {
+  for (const name of ["app.js", "app.wasm", "page-2.css"]) {
+    const dir = temporaryDirectory(t);
+    writeFileSync(
+      path.join(dir, "index.html"),
+      writeBuild(dir, { bindings: "app.js", wasm: "app.wasm" }),
+    );
+    rmSync(path.join(dir, name));
+    const options = { env: { TRUNK_STAGING_DIR: dir }, stdio: "pipe" };
+    const runHook = () => execFileSync(process.execPath, ["scripts/first-paint.mjs"], options);
+    assert.throws(runHook, new RegExp(`lacks: ${name}`));
+  }
+});
+
+test("publishing a version preserves older ones and redirects the root", (t) => {
+  const dir = temporaryDirectory(t);
   const build = (name, text) => {
     mkdirSync(path.join(dir, name, "pictures"), { recursive: true });
     writeFileSync(path.join(dir, name, "index.html"), text);
     writeFileSync(path.join(dir, name, "pictures", "x.svg"), text);
+    writeFileSync(path.join(dir, name, ".trunk-lock"), "");
     return path.join(dir, name);
   };
   const site = (name) => path.join(dir, name);
@@ -92,6 +143,7 @@ test("publishing a version preserves older ones and redirects the root", (t) => 
     const read = (which) => readFileSync(path.join(site(which), "v1", file));
     assert.deepEqual(read("after"), read("before"));
   }
+  assert.ok(!existsSync(path.join(site("after"), "v2", ".trunk-lock")));
   const root = readFileSync(path.join(site("after"), "index.html"), "utf8");
   assert.match(root, /location\.replace\("v2\/" \+ location\.search \+ location\.hash\)/);
   assert.match(root, /<a href="v2\/">/);

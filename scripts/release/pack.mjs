@@ -1,17 +1,10 @@
 // Packs finished builds into release/, replacing its contents. See `./dev release`.
 //
 //   node scripts/release/pack.mjs [--cli-only] [--profile debug]
-import {
-  cpSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { copyForPublishing } from "../hosting.mjs";
 import {
   CLI_FOLDER,
   EXECUTABLE,
@@ -38,7 +31,7 @@ function stage(folder, notices, contents) {
   const directory = path.join(staging, folder);
   const licenses = { "LICENSE-MIT": "LICENSE-MIT", "LICENSE-APACHE": "LICENSE-APACHE" };
   for (const [name, source] of Object.entries({ ...contents, ...licenses })) {
-    cpSync(source, path.join(directory, name), { recursive: true, dereference: true });
+    copyForPublishing(source, path.join(directory, name));
   }
   writeFileSync(path.join(directory, path.basename(FILES.notices)), notices);
   return directory;
