@@ -1,9 +1,12 @@
 # shellcheck shell=bash
 # Installs the tools that build and test the page.
 
-TRUNK_VERSION=0.21.14
-
 on_path() { command -v "$1" >/dev/null 2>&1; }
+
+# is_at_least VERSION MINIMUM: ignores a suffix such as -nightly.
+is_at_least() {
+  [ "$(printf '%s\n' "$2" "${1%%-*}" | sort -t. -k1,1n -k2,2n -k3,3n | head -n1)" = "$2" ]
+}
 
 # apt_install PACKAGE…: installs Debian packages if that is possible without a password prompt.
 apt_install() {
@@ -29,7 +32,7 @@ need_rust() {
   local have want
   have=$(rustc --version | cut -d' ' -f2)
   want=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-  [ "$(printf '%s\n' "$want" "${have%%-*}" | sort -t. -k1,1n -k2,2n -k3,3n | head -n1)" = "$want" ] ||
+  is_at_least "$have" "$want" ||
     fail "Rust $have is too old, at least $want is needed. Run: rustup update stable"
 }
 
@@ -65,15 +68,24 @@ cargo_tool() {
   hash -r
 }
 
-# Downloads conda-forge's build of Trunk if this version is missing and micromamba is installed.
-download_trunk() {
-  if [ "$(trunk --version 2>/dev/null)" = "trunk $TRUNK_VERSION" ] || ! on_path micromamba; then return; fi
-  start_step "Downloading trunk $TRUNK_VERSION from conda-forge into .tools/" ""
-  if micromamba create --quiet --yes --prefix "$PWD/.tools/trunk" --override-channels \
-    --channel conda-forge "trunk=$TRUNK_VERSION"; then
-    mkdir -p .tools/bin
-    ln -sf ../trunk/bin/trunk .tools/bin/trunk
+# Installs the oldest supported Trunk, unless there is a supported one. Later versions do not build
+# with the oldest supported Rust.
+need_trunk() {
+  local have want
+  have=$(trunk --version 2>/dev/null | cut -d' ' -f2 || true)
+  want=$(sed -n 's/^trunk-version = ">=\(.*\)"/\1/p' Trunk.toml)
+  if is_at_least "${have:-0}" "$want"; then return; fi
+
+  if on_path micromamba; then
+    start_step "Downloading trunk $want from conda-forge into .tools/" ""
+    if micromamba create --quiet --yes --prefix "$PWD/.tools/trunk" --override-channels \
+      --channel conda-forge "trunk=$want"; then
+      mkdir -p .tools/bin
+      ln -sf ../trunk/bin/trunk .tools/bin/trunk
+      hash -r
+    fi
   fi
+  cargo_tool trunk "$want" trunk --locked
 }
 
 need_page_tools() {
@@ -88,8 +100,7 @@ need_page_tools() {
     npm ci --no-audit --no-fund
     cp package-lock.json node_modules/.locked
   fi
-  download_trunk
-  cargo_tool trunk "$TRUNK_VERSION" trunk --locked
+  need_trunk
   local bindgen
   bindgen=$(sed -n '/^name = "wasm-bindgen"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock)
   # No --locked, because its lock file lists yanked versions. Optimizing the crates that process
