@@ -3,9 +3,10 @@ on:
   push:
     branches: [main]
   pull_request:
-  # A new Rust can break the tests without any change of ours.
+  # A new Rust or Trunk can break the tests without any change of ours.
   schedule:
     - cron: "17 5 * * 5"
+  workflow_dispatch:
 permissions:
   contents: read
 concurrency:
@@ -41,7 +42,28 @@ jobs:
             ~/.cargo/bin
             .tools
             target
-          key: tests-${{ matrix.rust }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'scripts/dev/tools.sh') }}
+          key: tests-${{ matrix.rust }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'Trunk.toml', 'scripts/dev/tools.sh') }}
           restore-keys: tests-${{ matrix.rust }}-
       # Installs missing tools, then lints and tests every package.
       - run: ./dev test --full
+  serve:
+    name: trunk serve, with the newest Rust and Trunk
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # Uses neither ./dev nor a cache, because both would hide what a new user gets.
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: rustup update stable --no-self-update
+      - run: rustup target add wasm32-unknown-unknown
+      - run: cargo install trunk --locked
+      # For the test alone. The clone that it serves has no npm packages.
+      - run: npm ci
+      - run: node --test e2e/serve/trunk.test.mjs
+        env:
+          CHROMIUM: /usr/bin/google-chrome
