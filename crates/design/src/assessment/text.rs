@@ -24,7 +24,8 @@ impl DesignReport {
 
     /// Renders everything that follows [`DesignReport::answers_text`].
     pub fn details_text(&self, detail: Detail) -> String {
-        let mut lines = self.tuning_lines();
+        let mut lines = self.assumption_lines();
+        lines.extend(self.tuning_lines());
         if let Some(advice) = self.relevant_advice() {
             lines.extend(advice_lines(advice, detail));
         }
@@ -84,9 +85,7 @@ impl DesignReport {
         lines
     }
 
-    fn evidence_lines(&self) -> Vec<String> {
-        let indented = |text: &String| format!("  {text}");
-        let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
+    fn assumption_lines(&self) -> Vec<String> {
         let assumptions = self.conclusion.assumes.iter().map(|assumed| {
             // `leaseline explore --why ID` shows the counterexample of an assumption.
             if assumed.is_simulated {
@@ -95,9 +94,14 @@ impl DesignReport {
                 format!("  {} ({}, not simulated)", assumed.sentence, assumed.id)
             }
         });
+        section("It assumes that", assumptions.collect())
+    }
+
+    fn evidence_lines(&self) -> Vec<String> {
+        let indented = |text: &String| format!("  {text}");
+        let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
         [
             section("How it breaks", self.timing().iter().map(indented).collect()),
-            section("It assumes that", assumptions.collect()),
             section("The design", facts.collect()),
             section(
                 "How this was checked",

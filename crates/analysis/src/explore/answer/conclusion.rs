@@ -337,18 +337,13 @@ impl Search {
     }
 
     fn describe_protection(&self) -> String {
-        let assumptions = self.guarantee.assumptions.iter();
-        let clauses: Vec<_> = assumptions.map(|assumed| assumed.sentence.as_str()).collect();
-        let is_separate = self.original().plan.run_info.writes_to_several_resources();
+        let count = self.guarantee.assumptions.len();
         match &self.guarantee.mechanism {
-            Some(mechanism) if is_separate && !clauses.is_empty() => {
-                format!(
-                    "{mechanism} The protection lasts as long as {}.",
-                    describe::clauses(&clauses)
-                )
+            Some(mechanism) if count == 1 => {
+                format!("{mechanism} The protection rests on one assumption.")
             }
-            Some(mechanism) if !clauses.is_empty() => {
-                format!("The data is safe as long as {}. {mechanism}", describe::clauses(&clauses))
+            Some(mechanism) if count > 1 => {
+                format!("{mechanism} The protection rests on {count} assumptions.")
             }
             _ => self.guarantee.reason.clone(),
         }
