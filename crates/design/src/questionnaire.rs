@@ -385,7 +385,13 @@ impl Questionnaire {
         let features = design.service.features();
         let delay = if (gives_up || self.tries_once()) && !features.always_grants {
             // A rival that does not keep waiting must arrive when the lock is free.
-            ttl.duration().filter(|_| features.has_ttl).unwrap_or(self.duration) + SECOND
+            let held = ttl.duration().filter(|_| features.has_ttl).unwrap_or(self.duration);
+            if held < self.duration {
+                // The job outlasts the lock, so most of the rest should overlap with the rival's.
+                held + SECOND.min(self.duration.saturating_sub(held).divided_by(10))
+            } else {
+                held + SECOND
+            }
         } else {
             // Any other rival arrives early in the holder's work, and waits.
             SECOND.min(self.duration.divided_by(4))
