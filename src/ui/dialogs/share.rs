@@ -234,6 +234,10 @@ impl Share<'_> {
                             <CopyField label="Script tag" testid="share-script"
                                 text={script_tag(site)} />
                             <p class="aside">
+                                if needs_folder {
+                                    { "This path is relative to the page, so a page in a subfolder needs " }
+                                    <code>{ "../" }</code>{ " in front of it. " }
+                                }
                                 { "In Sphinx’s conf.py: " }
                                 <code>{ format!("html_js_files = [\"{site}embed.js\"]") }</code>
                                 if needs_folder {
