@@ -158,7 +158,7 @@ for (const [method, input] of Object.entries({ mouse, touch })) {
     bank.clients[0].pauses = [];
     for (const offset of [-6, 0, 6]) {
       await paste(page, JSON.stringify(bank));
-      const foot = await pointAt(page, "A", 4);
+      const foot = await pointAt(page, "A", 2.9);
       const end = await pointAt(page, "A", 11);
       const pointer = await input.hold(page, { ...foot, x: foot.x + offset });
       await pointer.move(end);

@@ -49,7 +49,11 @@ test("a drawn pause loses a deposit, and the exported picture says so", async (t
 });
 
 test("on a phone, a student adds a check, attacks it, and breaks an assumption of fencing", async (t) => {
-  const page = await open(t, { query: BANK, viewport: PHONE, searches: true });
+  const page = await open(t, {
+    query: `${BANK}&variant=short%20pause`,
+    viewport: PHONE,
+    searches: true,
+  });
   await press(page, "code");
   await press(page, "add-check");
   assert.equal(await verdict(page), "harmless");
@@ -58,7 +62,7 @@ test("on a phone, a student adds a check, attacks it, and breaks an assumption o
   assert.ok(drawing.y >= 0 && drawing.y + drawing.height <= panel.y, "the drawing stays in view");
 
   await press(page, "attack");
-  assert.match(await page.getByTestId("step-6").innerText(), /lost/);
+  assert.equal(await verdict(page), "harmful");
   await press(page, "fencing");
   await press(page, "break-durable-fence");
   assert.equal(await verdict(page), "harmful");

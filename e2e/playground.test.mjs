@@ -140,7 +140,7 @@ for (const [method, input, screen] of POINTERS) {
     }
     const parts = page
       .locator(
-        ".toolbar :is(select, input, button), .tools button, [data-testid=timeline], [data-testid^=line-]",
+        ".toolbar :is(select, input, button), .tools button, [data-testid=time-axis], [data-testid^=line-]",
       )
       .filter({ visible: true });
     const positions = () =>
@@ -349,8 +349,22 @@ test("the fencing switch says why it cannot be turned on, and offers something t
   assert.equal(await page.getByTestId("no-fencing").count(), 0);
 });
 
-test("the popover opens next to its item without covering it, and from a row, which lights up its arrow", async (t) => {
-  const page = await open(t, { query: OPENING });
+test("settings open in the column, or else next to their item, and from a row, which lights up its arrow", async (t) => {
+  const viewport = { width: 1366, height: 650 };
+  const page = await open(t, { query: "?scenario=two-deposits&variant=fenced", viewport });
+  const box = (id) => page.getByTestId(id).boundingBox();
+  await select(page, "head-A.write#1");
+  const drawing = await box("timeline");
+  assert.ok(drawing.y + drawing.height <= viewport.height);
+  assert.ok((await box("selected")).x >= drawing.x + drawing.width);
+  for (const id of ["check-first", "start-over", "message-again", "message-dropped"]) {
+    const before = await box(id);
+    await press(page, id);
+    assert.deepEqual(await box(id), before, id);
+  }
+  await press(page, "reset");
+
+  await page.setViewportSize({ width: 1000, height: 900 });
   for (const testId of ["pause-A-1-body", "head-B.write#1"]) {
     await select(page, testId);
     const [item, popover] = await Promise.all(
@@ -366,10 +380,10 @@ test("the popover opens next to its item without covering it, and from a row, wh
   }
 
   await deselect(page);
-  const row = page.getByTestId("write-row").last();
+  const row = page.getByTestId("write-row").nth(1);
   await row.hover();
   const glow = await page.getByTestId("spotlight").locator("path").boundingBox();
-  const arrow = await page.getByTestId("message-A.write#1").boundingBox();
+  const arrow = await page.getByTestId("message-A.write#1").first().boundingBox();
   assert.ok(Math.abs(glow.x + glow.width / 2 - arrow.x - arrow.width / 2) < 2, "A's arrow glows");
   await mouse.press(page, row);
   assert.match(await page.getByTestId("effect").innerText(), /^(Accepted|Rejected) at /);
@@ -436,7 +450,7 @@ test("fencing is switched, a client is added, and lanes are renamed", async (t) 
   }
   assert.match(
     await page.getByTestId("verdict").innerText(),
-    /^Harmless: File store rejected Client 1’s .*33.*34/,
+    /^Harmless: File store rejected Client 1’s late write/,
   );
 });
 

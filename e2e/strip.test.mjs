@@ -23,9 +23,12 @@ test("the strip follows the handle that is held or focused, and shows what fenci
     /If A wakes at another time.*money is lost/,
   );
   await press(page, "fencing");
-  assert.match(await stripLabels(page, /If A\s*wakes/), /write is rejected$/);
+  assert.match(
+    await stripLabels(page, /If A\s*wakes/),
+    /then redone, Without fencing.*money is lost$/,
+  );
   await page.locator("[data-testid=timeline] .strip text").last().hover({ force: true });
-  assert.match(await page.getByTestId("strip-tip").innerText(), /write is rejected/);
+  assert.match(await page.getByTestId("strip-tip").innerText(), /^Without fencing.*money is lost/);
 
   const pointerX = async () => (await page.getByTestId("strip-pointer").boundingBox()).x;
   const before = await pointerX();
@@ -36,9 +39,13 @@ test("the strip follows the handle that is held or focused, and shows what fenci
 
   await page.getByTestId("control-service-ttl").first().focus();
   await stripLabels(page, /If the lease\s*ends/);
+  // The pause is now too short for its start to matter, so the strip does not stay there.
+  await drag(page, page.getByTestId("pause-A-1-body"), { x: -30, y: 0 }, () =>
+    stripLabels(page, /If A’s\s*pause\s*starts/),
+  );
+  await stripLabels(page, /If A\s*wakes/);
   await select(page, "pause-A-1-body");
-  await stripLabels(page, /If A’s\s*pause\s*starts/);
-  assert.match(await page.getByTestId("effect").innerText(), /^Without the pause, /);
+  assert.match(await page.getByTestId("effect").innerText(), /^The pause made /);
 });
 
 test("an embed has the strip only on request", async (t) => {

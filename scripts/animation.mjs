@@ -1,10 +1,11 @@
 // Records the README's animation and the link preview from the page in dist/. A longer pause loses
-// money, a check before the write seems to help, Attack defeats it, and fencing protects the balance.
+// money, a check before the write does not help, and with fencing both deposits land.
 //
 //   node scripts/animation.mjs
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { idle, launch, ready } from "../e2e/support/browser.mjs";
+import { mouse } from "../e2e/support/input.mjs";
 import { center, deselect, outcome, pointAt, verdict } from "../e2e/support/leaseline.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
@@ -12,7 +13,7 @@ const sharp = createRequire(new URL("../.tools/sharp/", import.meta.url))("sharp
 
 const FILE = "docs/drag.gif";
 const PREVIEW = { file: "www/preview.png", width: 1200, height: 630 };
-const VIEWPORT = { width: 1366, height: 620 };
+const VIEWPORT = { width: 1366, height: 650 };
 
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
@@ -32,8 +33,9 @@ try {
     deviceScaleFactor: 1.25,
     reducedMotion: "reduce",
   });
-  await page.goto(`${server.url}?scenario=two-deposits&variant=short%20pause&theme=light`);
+  await page.goto(`${server.url}?scenario=two-deposits&theme=light`);
   await ready(page);
+  await mouse.shift(page, page.getByTestId("pause-A-1-end"), -11);
   await page.evaluate(showPointer);
 
   const clip = { x: 0, y: 0, ...VIEWPORT };
@@ -64,10 +66,9 @@ try {
 
   await glide(at, 1, 1800);
   await page.mouse.down();
-  await glide({ ...(await pointAt(page, "A", 15)), y: at.y }, 24, 90);
+  await glide({ ...(await pointAt(page, "A", 16.9)), y: at.y }, 24, 90);
   await page.mouse.up();
   await idle(page);
-  await deselect(page); // Uncover the drawing.
   await page.locator("[data-testid=strip]:not(.is-pending)").waitFor();
   await record(2500);
   assert.equal(await verdict(page), "harmful", "the pause must lose money");
@@ -79,20 +80,17 @@ try {
     .png({ palette: true, dither: 0 })
     .toFile(PREVIEW.file);
 
-  await press("code");
-  await press("add-step");
-  await press("add-check");
-  await page.getByTestId("attack").waitFor();
-  await record(2500);
-  await press("open-writes");
-
-  await press("attack");
+  await press("head-A.write#1");
+  await press("check-first");
   await record(3000);
-  assert.equal(await verdict(page), "harmful", "Attack must defeat the check");
+  assert.equal(await verdict(page), "harmful", "the check must not help");
+  await press("check-first");
+  await deselect(page);
 
   await press("fencing");
   await page.getByTestId("answer").filter({ hasText: "Protected" }).waitFor();
-  await record(4000);
+  await page.locator("[data-testid=strip-unfenced]:not(.is-pending)").waitFor();
+  await record(6000);
   assert.equal(await outcome(page, "A"), "rejected", "the fence must stop A's write");
 
   const { size } = await sharp(frames, { join: { animated: true } })

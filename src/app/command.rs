@@ -23,6 +23,8 @@ use std::rc::Rc;
 pub(crate) enum Command {
     /// Opens a gallery scenario by name.
     SelectScenario(String),
+    /// Opens the default scenario with fencing on.
+    ShowFix,
     /// Opens a variant, or the base scenario for `None`.
     SelectVariant(Option<String>),
     /// Opens a scenario from JSON or a figure. Invalid input opens in the text editor instead.
@@ -91,8 +93,12 @@ pub(crate) enum Command {
     GoToBeat(Direction),
     /// Sets what a drag on a lane draws.
     SetTool(Tool),
-    /// Makes the strip below the time axis follow a handle.
+    /// Makes the strip below the time axis follow a handle that the user holds, or has focused.
     Follow(Parameter),
+    /// Notes that the user no longer holds the handle that the strip follows.
+    LetGo,
+    /// Sends the strip back to the fault that the headline blames.
+    FollowCause,
     /// Sets or clears the selection.
     Select(Option<Selection>),
     /// Opens a resource's tab at the number that it starts with.

@@ -91,6 +91,7 @@ impl Panels {
 
     /// Opens the text editor, restoring any unapplied changes to the same version.
     pub(super) fn open_text(&mut self, version: &Version) {
+        self.text_file_name.clone_from(&version.source.figure_name);
         self.text = Some(match self.stashed_text.take() {
             Some(StashedText { text, base }) if base == *version => text,
             // An exercise uses the compact form, which is also how edits are copied to its text.

@@ -41,6 +41,8 @@ pub(crate) struct Viewport {
     pub folding: Folding,
     /// The handle that was held or focused last, for which the strip shows the outcomes.
     pub(super) followed: Option<Parameter>,
+    /// Whether a pointer or the keyboard's focus is still on that handle.
+    pub(super) is_handle_held: bool,
     /// The item whose popover is open.
     pub(super) selection: Option<Selection>,
     /// The time range that the user has zoomed in on. It can extend past `end`.
@@ -69,6 +71,7 @@ impl Viewport {
             collapses_gaps: false,
             folding: Folding::Repeats,
             followed: None,
+            is_handle_held: false,
             selection: None,
             window: None,
             is_at_rest: true,
@@ -91,6 +94,12 @@ impl Viewport {
     /// Returns the playhead's position, or `None` at rest.
     pub(crate) fn visible_playhead(&self) -> Option<Instant> {
         (!self.is_at_rest).then_some(self.playhead)
+    }
+
+    /// Makes the strip follow a handle, at least until the user lets go of it.
+    pub(super) fn hold(&mut self, handle: Parameter) {
+        self.followed = Some(handle);
+        self.is_handle_held = true;
     }
 
     /// Stops playback and hides the playhead.

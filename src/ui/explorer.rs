@@ -6,12 +6,13 @@
 //! changed. Responses arrive later and carry their request's id, so that a response to anything but
 //! the latest request of its kind can be ignored.
 
+use crate::app::command::Command;
 use crate::app::lesson::OpenLesson;
 use crate::app::panels::Card;
 use crate::app::place::Place;
 use crate::app::state::App;
 use crate::ui::worker::{self, Listener, Sender};
-use leaseline_analysis::sweep::{Stretch, Sweep};
+use leaseline_analysis::sweep::{Rows, Sweep};
 use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Strip;
@@ -208,22 +209,22 @@ struct DesignUpdate {
 #[derive(PartialEq)]
 struct SweepUpdate {
     sweep: Rc<Sweep>,
-    stretches: Rc<Vec<Stretch>>,
+    rows: Rc<Rows>,
 }
 
 /// Returns the strip for the current sweep. Until its result arrives, an earlier result for the
 /// same handle keeps its place, so that the strip does not flicker after each edit.
 fn strip(app: &App, sweep: &Rc<Sweep>, latest: Option<&SweepUpdate>) -> Strip {
     let latest = latest.filter(|latest| latest.sweep.parameter == sweep.parameter);
-    let stretches = latest.map(|latest| latest.stretches.clone()).unwrap_or_default();
-    let strip = Strip::new(sweep, stretches, app.scenario(), app.shown().run());
+    let rows = latest.map(|latest| latest.rows.clone()).unwrap_or_default();
+    let strip = Strip::new(sweep, rows, app.scenario(), app.shown().run());
     let is_current = latest.is_some_and(|latest| latest.sweep == *sweep) && !app.has_left_strip();
     if is_current { strip } else { strip.pending() }
 }
 
 /// Explores the current scenario while its answer is on display or an attack needs the search.
 #[hook]
-pub(crate) fn use_explorer(app: &App) -> ExplorerResults {
+pub(crate) fn use_explorer(app: &App, dispatch: &Callback<Command>) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
     let swept = use_state(|| None::<SweepUpdate>);
@@ -266,6 +267,16 @@ pub(crate) fn use_explorer(app: &App) -> ExplorerResults {
         }
     });
 
+    let is_bystander = swept.as_ref().is_some_and(|update| {
+        app.follows_bystander(&update.rows) && Some(&update.sweep) == Option::as_ref(&sweep)
+    });
+    let dispatch = dispatch.clone();
+    use_effect_with(is_bystander, move |&is_bystander| {
+        if is_bystander {
+            dispatch.emit(Command::FollowCause);
+        }
+    });
+
     let current_design = design.as_ref().filter(|update| update.scenario == scenario);
     let reports = use_reports((*report).clone(), &scenario, wants_report);
     let has_failed = failed_scenario.as_ref() == Some(&scenario);
@@ -273,7 +284,7 @@ pub(crate) fn use_explorer(app: &App) -> ExplorerResults {
     let strip = Option::as_ref(&sweep).map(|sweep| strip(app, sweep, swept.as_ref()));
     ExplorerResults {
         design: current_design.map(|update| update.state.clone()),
-        strip: has_strip.then(|| Rc::new(strip.unwrap_or_default())),
+        strip: has_strip.then(|| Rc::new(strip.unwrap_or_else(|| Strip::empty(&scenario)))),
         reports,
         retry: has_failed.then_some(retry),
     }
@@ -324,10 +335,10 @@ impl Connection {
                     setters.design.set(Some(update));
                 }
             }
-            Some(WorkerResponse::Stretches(id, stretches)) => {
+            Some(WorkerResponse::Sweep(id, rows)) => {
                 if let Some(sweep) = current_input(self.sweep.as_ref(), id) {
-                    let stretches = Rc::new(stretches);
-                    setters.swept.set(Some(SweepUpdate { sweep: sweep.clone(), stretches }));
+                    let rows = Rc::new(rows);
+                    setters.swept.set(Some(SweepUpdate { sweep: sweep.clone(), rows }));
                 }
             }
             Some(WorkerResponse::Report(id, report)) => {

@@ -41,7 +41,7 @@ pub(crate) struct Arguments {
     /// Leave out the title above the drawing, and the headline below it.
     #[arg(long, conflicts_with = "story")]
     no_heading: bool,
-    /// Add a strip that shows the outcome for every position of the end of the first pause.
+    /// Add a strip that shows the outcome for every position of the pause or fault that matters most.
     #[arg(long, conflicts_with_all = ["at", "story"])]
     strip: bool,
     /// Draw tokens even if nothing checks them, as the playground does.

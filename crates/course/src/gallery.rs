@@ -94,6 +94,9 @@ pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
 /// The scenario that the playground opens by default.
 pub const DEFAULT_SCENARIO: &str = "two-deposits";
 
+/// The variant of [`DEFAULT_SCENARIO`] that differs only in having fencing on.
+pub const FENCED_VARIANT: &str = "fenced";
+
 /// Returns the file name of the picture of a scenario or variant. The build writes these files to
 /// the site's `pictures/` directory.
 pub fn picture_name(scenario: &str, variant: Option<&str>) -> String {

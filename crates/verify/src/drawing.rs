@@ -155,12 +155,25 @@ impl<'a> Picture<'a> {
         nearest.filter(|symbol| symbol.distance_to(origin) < 24.0)
     }
 
+    /// Returns whether a label stands in a box on a resource's lane. It then describes that box.
+    fn is_in_cell(&self, label: &Label) -> bool {
+        let is_cell = |area: &Area| {
+            let mut crossed =
+                self.scene.lanes.iter().filter(|it| (area.y..area.bottom()).contains(&it.line));
+            // The background of a lane starts at the drawing's edge.
+            area.x > Px::ZERO && crossed.next().is_some_and(|lane| !lane.can_pause)
+        };
+        self.scene.shapes().any(|shape| {
+            matches!(shape, Shape::Rect { area, .. } if area.covers(label.area()) && is_cell(area))
+        })
+    }
+
     fn stray_labels(&self) -> Vec<String> {
         let mut defects = Vec::new();
         for label in self.scene.labels() {
             let Some(glyph) = described_glyph(&label.text) else { continue };
             let owner = self.apparent_owner(label, glyph).map(|symbol| symbol.glyph);
-            if owner != Some(glyph) {
+            if owner != Some(glyph) && !self.is_in_cell(label) {
                 defects.push(format!("“{}” seems to describe {owner:?}", label.text));
             }
         }

@@ -11,6 +11,9 @@ use serde_json::{Map, Value, json};
 
 use crate::files;
 
+/// The lock services under which the default run must lose a deposit until fencing is on.
+pub const TEXTBOOK_SYSTEMS: [&str; 5] = ["generic", "etcd", "zookeeper", "redis", "database"];
+
 /// Parses a scenario file.
 #[track_caller]
 pub fn parse(file: &Value) -> Scenario {

@@ -113,7 +113,7 @@ impl Worker {
         // A sweep goes before a search, because it is much shorter and the user may be dragging.
         if let Some(Pending { id, input: sweeper }) = &mut self.sweep {
             if !sweeper.step() {
-                send(WorkerResponse::Stretches(*id, sweeper.stretches()));
+                send(WorkerResponse::Sweep(*id, sweeper.rows()));
                 self.sweep = None;
             }
         } else if !self.is_paused

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use leaseline_analysis::explore::Conclusion;
-use leaseline_analysis::sweep::{Stretch, Sweep};
+use leaseline_analysis::sweep::{Rows, Sweep};
 use leaseline_course::judge::Grade;
 use leaseline_design::assessment::DesignReport;
 use leaseline_engine::Scenario;
@@ -50,7 +50,7 @@ pub enum WorkerResponse {
     /// A new design at its most instructive schedule.
     Schedule(RequestId, Rc<Scenario>),
     /// The result of a sweep.
-    Stretches(RequestId, Vec<Stretch>),
+    Sweep(RequestId, Rows),
     /// The problems of a lesson.
     Problems(RequestId, Vec<leaseline_engine::scenario::Error>),
     /// A grade for each submission, or the reason that nothing can be graded.

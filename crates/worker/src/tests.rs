@@ -88,7 +88,7 @@ fn pausing_stops_the_search_but_not_a_sweep() {
         extent: None,
     };
     page.send(WorkerRequest::Sweep(2, Rc::new(sweep.clone())));
-    assert_eq!(page.receive(), WorkerResponse::Stretches(2, sweep.run()));
+    assert_eq!(page.receive(), WorkerResponse::Sweep(2, sweep.run()));
     assert!(!page.worker.is_busy());
 
     page.send(WorkerRequest::SetPaused(false));

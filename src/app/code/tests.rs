@@ -1,3 +1,4 @@
+use crate::app::state::early_pause;
 use std::collections::BTreeSet;
 
 use leaseline_analysis::Analyze as _;
@@ -24,11 +25,11 @@ use crate::app::direction::Direction;
 use crate::app::edit::program::{destination, unroll};
 use crate::app::edit::{ClientEdit, Contents, Edit, NewStep, StepEdit, ValueEdit};
 use crate::app::playground::attack::attack;
-use crate::app::state::{App, page};
+use crate::app::state::App;
 use leaseline_engine::sim::id::ProcessId;
 
 fn open(scenario: &Scenario) -> App {
-    let mut app = page("two-deposits");
+    let mut app = early_pause();
     app.apply(Command::Load(print(scenario).to_string()));
     app
 }
@@ -43,7 +44,7 @@ fn lease(key: &'static str, value: &str) -> ClientEdit {
 }
 
 fn bank(edits: impl IntoIterator<Item = Edit>) -> App {
-    let mut app = page("two-deposits");
+    let mut app = early_pause();
     for edit in edits {
         app.apply(Command::Edit(edit));
         assert_eq!(app.panels.notice, None);

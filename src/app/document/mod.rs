@@ -107,13 +107,13 @@ impl OpenDocument {
     /// Returns the scenario on display with the fencing that it last had, if that is now off.
     pub(in crate::app) fn with_fencing_restored(&self) -> Option<Scenario> {
         let scenario = &self.shown.scenario;
-        if fencing::is_fenced(scenario) {
+        if scenario.is_fenced() {
             return None;
         }
         // A reload loses the history, but not the document that was opened.
         let original = Version::new(self.version.source.clone(), self.version.variant.clone()).ok();
         let past = self.history.past().take_while(|past| past.has_same_origin(&self.version));
-        let fenced = past.chain(&original).find(|past| fencing::is_fenced(&past.scenario))?;
+        let fenced = past.chain(&original).find(|past| past.scenario.is_fenced())?;
         fencing::restored(scenario, &fenced.scenario)
     }
 

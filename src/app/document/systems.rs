@@ -2,7 +2,7 @@
 
 use crate::app::describe;
 use crate::app::document::OpenDocument;
-use crate::app::edit::{fencing, issues_tokens};
+use crate::app::edit::issues_tokens;
 use crate::app::run::Run;
 use leaseline_engine::scenario::{Fault, Scenario};
 use leaseline_engine::sim::protocol::LeaseOverrides;
@@ -24,7 +24,7 @@ impl OpenDocument {
         let mut past = self.history().past().map(|version| &version.scenario);
         let Some(last_with_tokens) = past.find(|scenario| grants_a_token(scenario)) else { return };
         let mut unfenced = Scenario::clone(last_with_tokens);
-        fencing::turn_off(&mut unfenced);
+        unfenced.remove_fences();
 
         // Restore only the resources that have not changed since, apart from losing their fence.
         for (index, resource) in scenario.resources.iter_mut().enumerate() {

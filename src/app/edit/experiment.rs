@@ -1,17 +1,16 @@
 //! The changes to a client's program that one of its writes offers.
 
 use leaseline_engine::Run;
-use leaseline_engine::report::Stop;
-use leaseline_engine::scenario::{Action, Write, WriteElse, step_path};
+use leaseline_engine::model::resource::Check;
+use leaseline_engine::scenario::{Action, Client, Write, WriteElse, step_path};
 use leaseline_engine::sim::protocol::{
     LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection, Outcome, RequestError,
     RequestKind,
 };
-use leaseline_engine::table::{Ground, Row, Status};
+use leaseline_engine::table::{Row, Status};
 
 use crate::app::edit::program::{StepPath, outline, step_at};
 use crate::app::edit::selection::sending_step;
-use crate::app::edit::step::LeaseKeyword;
 use crate::app::edit::{ClientEdit, NewStep, StepEdit};
 use crate::app::run::ShownScenario;
 
@@ -28,8 +27,7 @@ impl Experiment {
     pub(crate) fn check_first(shown: &ShownScenario, message: MessageName) -> Option<Self> {
         let (path, _) = write_step(shown, message)?;
         let client = &shown.scenario.clients[message.client.index()];
-        let mut requests = outline(&client.steps).into_iter().map(|step| step.action.request());
-        if !requests.any(|request| request == Some(RequestKind::Acquire)) {
+        if !takes_lock(client) {
             return None;
         }
 
@@ -44,42 +42,33 @@ impl Experiment {
         })
     }
 
-    /// Redoes a rejected write: with a new lease if its old one was the reason, and with a new read
-    /// if the data's version was. A write that its client gave up with the lease needs a new
-    /// lease too. Returns `None` for any other write, and if the client had stopped waiting.
+    /// Redoes a write if it is rejected: with a new read if the data's version decides that, and
+    /// otherwise with a new lease. Returns `None` if there is neither a version nor a lease.
     pub(crate) fn start_over(shown: &ShownScenario, message: MessageName) -> Option<Self> {
         let (path, write) = write_step(shown, message)?;
-        let mut rows = shown.run().report.table.rows_of(message);
-        let failure = rows.find(|row| {
-            matches!(row.status, Status::Decided(Outcome::Rejected) | Status::Missing(_))
-        })?;
-        if is_unheard_rejection(shown.run(), failure) {
-            return None;
+        let scenario = &shown.scenario;
+        let resource = scenario.resources.get(scenario.resource_written_by(write)?)?;
+        let client = message.client.index();
+        let settings = &shown.plan().clients[client];
+        // The first check that fails gives the answer.
+        let mut checks = resource.checks().iter();
+        if checks.find(|check| **check != Check::IdempotencyKey) == Some(&Check::Version) {
+            let is_on = write.on_failure == Some(WriteElse::Again);
+            let reaction = if is_on { WriteElse::Continue } else { WriteElse::Again };
+            let mut edits = vec![ClientEdit::Change(path, StepEdit::OnRejection(reaction))];
+            // A client that quits with its lease would never get to its second attempt.
+            if !is_on && settings.behavior.stops_on_loss {
+                edits.push(ClientEdit::set("on_loss", "restart"));
+            }
+            return Some(Self { is_on, toggle: ClientEdit::All(edits) });
         }
 
-        match failure.grounds.first()? {
-            Ground::Version { .. } => {
-                let is_on = write.on_failure == Some(WriteElse::Again);
-                let reaction = if is_on { WriteElse::Continue } else { WriteElse::Again };
-                Some(Self {
-                    is_on,
-                    toggle: ClientEdit::Change(path, StepEdit::OnRejection(reaction)),
-                })
-            }
-            Ground::Fence { .. }
-            | Ground::SharedToken(_)
-            | Ground::NotHolder(_)
-            | Ground::FencedOut
-            | Ground::Stopped(
-                Stop::CheckFailed | Stop::Overslept | Stop::LostLease(_) | Stop::GaveUpLease(_),
-            ) => Some(Self::restart(&shown.plan().clients[message.client.index()].lease)),
-            _ => None,
-        }
+        takes_lock(&scenario.clients[client]).then(|| Self::restart(&settings.lease))
     }
 
     /// Restarts the program when a rejection shows that the lease is lost.
     fn restart(lease: &LeaseSettings) -> Self {
-        let set = |key, value| LeaseKeyword { key, value };
+        let set = ClientEdit::set;
         let mut settings = Vec::new();
         if lease.loss.on_loss != OnLoss::Restart {
             settings.push(set("on_loss", "restart"));
@@ -94,8 +83,12 @@ impl Experiment {
 
         let is_on = settings.is_empty();
         let settings = if is_on { vec![set("on_loss", "stop")] } else { settings };
-        Self { is_on, toggle: ClientEdit::Keywords(settings) }
+        Self { is_on, toggle: ClientEdit::All(settings) }
     }
+}
+
+fn takes_lock(client: &Client) -> bool {
+    outline(&client.steps).iter().any(|step| step.action.request() == Some(RequestKind::Acquire))
 }
 
 /// Returns whether a write was rejected after its client had given up waiting for the answer.

@@ -36,41 +36,6 @@ pub(crate) struct Alternative {
     pub scenario: Rc<Scenario>,
 }
 
-/// Returns a resource's checks. An omitted `check` counts as [`Check::None`].
-pub(super) fn checks(resource: &Resource) -> &[Check] {
-    resource.check.as_ref().map_or(&[Check::None], Checks::as_slice)
-}
-
-fn compares_tokens(resource: &Resource) -> bool {
-    checks(resource).iter().any(|check| check.compares_tokens())
-}
-
-fn is_unchecked(resource: &Resource) -> bool {
-    checks(resource) == [Check::None]
-}
-
-/// Returns the state of the switch. It is on if a resource checks tokens, and every other resource
-/// either has another check or cannot have one.
-pub(crate) fn is_fenced(scenario: &Scenario) -> bool {
-    scenario.resources.iter().any(compares_tokens) && !scenario.resources.iter().any(is_unchecked)
-}
-
-/// Removes every token check.
-pub(in crate::app) fn turn_off(scenario: &mut Scenario) {
-    scenario
-        .resources
-        .iter_mut()
-        .filter(|resource| compares_tokens(resource))
-        .for_each(remove_fence);
-}
-
-fn remove_fence(resource: &mut Resource) {
-    let others: Vec<_> =
-        checks(resource).iter().copied().filter(|check| !check.compares_tokens()).collect();
-    resource.check = Some(if others.is_empty() { Checks::default() } else { others.into() });
-    resource.fence_on = None;
-}
-
 /// Returns `scenario` with the token checks that its `earlier` version had, flaws included. Returns
 /// `None` if they no longer fit the design.
 pub(in crate::app) fn restored(scenario: &Scenario, earlier: &Scenario) -> Option<Scenario> {
@@ -80,8 +45,8 @@ pub(in crate::app) fn restored(scenario: &Scenario, earlier: &Scenario) -> Optio
     let mut restored = scenario.clone();
     for (resource, old) in restored.resources.iter_mut().zip(&earlier.resources) {
         let mut switched_off = old.clone();
-        remove_fence(&mut switched_off);
-        if compares_tokens(old) && checks(resource) == checks(&switched_off) {
+        switched_off.remove_fence();
+        if old.compares_tokens() && resource.checks() == switched_off.checks() {
             resource.check.clone_from(&old.check);
             resource.fence_on = old.fence_on;
         }
@@ -92,7 +57,7 @@ pub(in crate::app) fn restored(scenario: &Scenario, earlier: &Scenario) -> Optio
 
 /// Returns the scenario with fencing on.
 pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
-    if is_fenced(scenario) {
+    if scenario.is_fenced() {
         return Ok(scenario.clone());
     }
     let targets = targets(scenario);
@@ -109,7 +74,7 @@ pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
 fn targets(scenario: &Scenario) -> Vec<usize> {
     let resources = &scenario.resources;
     let all = 0..resources.len();
-    let unchecked: Vec<_> = all.clone().filter(|index| is_unchecked(&resources[*index])).collect();
+    let unchecked: Vec<_> = all.clone().filter(|index| resources[*index].is_unchecked()).collect();
     let has_external = resources.iter().any(|resource| is_external(scenario, resource));
     if unchecked.is_empty() && !has_external { all.collect() } else { unchecked }
 }
@@ -119,15 +84,15 @@ fn is_external(scenario: &Scenario, resource: &Resource) -> bool {
     let index = scenario.resources.iter().position(|other| other.name == resource.name);
     let has_effects =
         index.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
-    let only_deduplicates = has_effects && checks(resource) == [Check::IdempotencyKey];
-    checks(resource).contains(&Check::External) || only_deduplicates
+    let only_deduplicates = has_effects && resource.checks() == [Check::IdempotencyKey];
+    resource.checks().contains(&Check::External) || only_deduplicates
 }
 
 /// Explains why no resource can be given a token check.
 fn why_no_target(scenario: &Scenario) -> String {
     if let Some(api) = scenario.resources.iter().find(|resource| is_external(scenario, resource)) {
         let name = &api.name;
-        return if checks(api).contains(&Check::IdempotencyKey) {
+        return if api.checks().contains(&Check::IdempotencyKey) {
             format!(
                 "{name} cannot check a token. It recognizes repeats by their idempotency key \
                  instead."
@@ -207,7 +172,7 @@ fn rejects_every_write(scenario: &Scenario) -> bool {
 
 /// Adds a check in front of a resource's other checks.
 fn add_check(scenario: &mut Scenario, index: usize, check: Check) {
-    let others = checks(&scenario.resources[index]).iter().copied();
+    let others = scenario.resources[index].checks().iter().copied();
     let others = others.filter(|other| !other.is_noop() && *other != check);
     let all: Vec<_> = [check].into_iter().chain(others).collect();
     replace_checks(scenario, index, all.into());
@@ -235,7 +200,7 @@ pub(super) fn set_check(
     if index >= scenario.resources.len() {
         return Err(not_found("resource"));
     }
-    let had_keys = checks(&scenario.resources[index]).contains(&Check::IdempotencyKey);
+    let had_keys = scenario.resources[index].checks().contains(&Check::IdempotencyKey);
     replace_checks(scenario, index, check.into());
     if !check.compares_tokens() {
         scenario.resources[index].fence_on = None;
@@ -260,7 +225,7 @@ pub(super) fn set_keys(
 ) -> Result<(), EditError> {
     let resource = scenario.resources.get(index).ok_or_else(|| not_found("resource"))?;
     if !is_on {
-        let mut others = checks(resource).to_vec();
+        let mut others = resource.checks().to_vec();
         others.retain(|check| *check != Check::IdempotencyKey);
         replace_checks(
             scenario,
@@ -374,7 +339,7 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
     }
 
     let external =
-        after.resources.iter().filter(|resource| checks(resource).contains(&Check::External));
+        after.resources.iter().filter(|resource| resource.checks().contains(&Check::External));
     let external: Vec<_> = external.map(|resource| resource.name.as_str()).collect();
     if !external.is_empty() {
         sentences.push(format!("{} cannot check a token.", list(&external)));
@@ -401,9 +366,9 @@ mod tests {
     #[test]
     fn turning_fencing_off_keeps_other_checks() {
         let mut scenario = with_checks(&[Check::Token, Check::IdempotencyKey]);
-        assert!(is_fenced(&scenario));
-        turn_off(&mut scenario);
-        assert_eq!(checks(&scenario.resources[0]), [Check::IdempotencyKey]);
+        assert!(scenario.is_fenced());
+        scenario.remove_fences();
+        assert_eq!(scenario.resources[0].checks(), [Check::IdempotencyKey]);
     }
 
     #[test]
@@ -414,7 +379,7 @@ mod tests {
             for variant in variants.into_iter().map(|it| Some(it.name)).chain([None]) {
                 app.apply(Command::SelectVariant(variant));
                 let before = Scenario::clone(app.scenario());
-                if is_fenced(&before) {
+                if before.is_fenced() {
                     app.apply(Command::Edit(Edit::Fencing(false)));
                     app.apply(Command::Edit(Edit::Fencing(true)));
                     let after = Scenario { until: before.until, ..Scenario::clone(app.scenario()) };
@@ -428,8 +393,8 @@ mod tests {
     fn one_unchecked_resource_turns_the_switch_off() {
         let mut scenario = with_checks(&[Check::Token]);
         scenario.resources.push(Resource { name: "cache".into(), ..Resource::default() });
-        assert!(!is_fenced(&scenario));
-        assert!(is_fenced(&turned_on(&scenario).unwrap()));
+        assert!(!scenario.is_fenced());
+        assert!(turned_on(&scenario).unwrap().is_fenced());
     }
 
     #[test]
@@ -458,7 +423,7 @@ mod tests {
         for name in ["paused-holder", "two-holders"] {
             for &lock in System::ALL {
                 let mut scenario = Scenario::clone(page(name).scenario());
-                turn_off(&mut scenario);
+                scenario.remove_fences();
                 system::set(&mut scenario, lock);
                 let protected = turned_on(&scenario).unwrap_or_else(|refusal| {
                     let alternative =
@@ -480,10 +445,10 @@ mod tests {
     fn the_switch_works_both_ways_or_refuses_throughout_the_gallery() {
         for entry in gallery() {
             let mut scenario = Document::parse(entry.json).unwrap().scenario;
-            turn_off(&mut scenario);
-            assert!(!is_fenced(&scenario), "{}", entry.name);
+            scenario.remove_fences();
+            assert!(!scenario.is_fenced(), "{}", entry.name);
             if let Ok(fenced) = turned_on(&scenario) {
-                assert!(is_fenced(&fenced), "{}", entry.name);
+                assert!(fenced.is_fenced(), "{}", entry.name);
                 assert!(fenced.run().is_ok() && !rejects_every_write(&fenced), "{}", entry.name);
             }
         }

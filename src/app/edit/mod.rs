@@ -191,7 +191,7 @@ impl Edit {
                 *scenario =
                     fencing::turned_on(scenario).map_err(|refusal| EditError(refusal.reason))?
             }
-            Self::Fencing(false) => fencing::turn_off(scenario),
+            Self::Fencing(false) => scenario.remove_fences(),
             Self::Value(path, edit) => edit.apply(path, scenario)?,
             Self::Sliders(sliders) => {
                 sliders.iter().try_for_each(|slider| slider::apply(slider, scenario))?;

@@ -3,7 +3,7 @@
 use leaseline_engine::scenario::{Action, Check, Condition, ResourceKind, Scenario};
 use leaseline_engine::sim::setting::keyword_enums;
 
-use crate::app::edit::fencing::{checks, set_keys};
+use crate::app::edit::fencing::set_keys;
 use crate::app::edit::operation::{for_each_write, neutral_value};
 use crate::app::edit::program::{self, outline};
 use crate::app::edit::{EditError, not_found};
@@ -50,8 +50,8 @@ impl Contents {
         let needed_read = Self::of(scenario, index) != Self::Text;
         let resource = &mut scenario.resources[index];
 
-        let checks_keys = checks(resource).contains(&Check::IdempotencyKey);
-        let checks_version = checks(resource).contains(&Check::Version);
+        let checks_keys = resource.checks().contains(&Check::IdempotencyKey);
+        let checks_version = resource.checks().contains(&Check::Version);
 
         resource.initial = match self {
             Self::Balance => Some(100),

@@ -29,15 +29,8 @@ pub(crate) enum ClientEdit {
     Remove(StepPath),
     /// Changes the lease setting with this key.
     Lease(&'static str, ValueEdit),
-    /// Sets several lease settings to keywords.
-    Keywords(Vec<LeaseKeyword>),
-}
-
-/// A lease setting with its new value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct LeaseKeyword {
-    pub key: &'static str,
-    pub value: &'static str,
+    /// Makes several changes that one control stands for.
+    All(Vec<Self>),
 }
 
 keyword_enums! {
@@ -88,6 +81,11 @@ pub(crate) enum StepEdit {
 }
 
 impl ClientEdit {
+    /// Returns the edit that gives the lease setting `key` a keyword or a duration.
+    pub(crate) fn set(key: &'static str, value: &str) -> Self {
+        Self::Lease(key, ValueEdit::Put(value.into()))
+    }
+
     pub(super) fn apply(
         &self,
         scenario: &mut Scenario,
@@ -131,10 +129,7 @@ impl ClientEdit {
                 let path = Tab::Process(client).path(scenario).key("lease").key(key);
                 edit.apply(&path, scenario)
             }
-            Self::Keywords(settings) => settings.iter().try_for_each(|setting| {
-                let edit = ValueEdit::Put(setting.value.into());
-                Self::Lease(setting.key, edit).apply_to(scenario, client)
-            }),
+            Self::All(edits) => edits.iter().try_for_each(|edit| edit.apply_to(scenario, client)),
         }
     }
 
@@ -145,7 +140,7 @@ impl ClientEdit {
             Self::Change(..) => "Changed a step of",
             Self::Move(..) => "Moved a step of",
             Self::Remove(_) => "Removed a step from",
-            Self::Lease(..) | Self::Keywords(_) => "Changed a lease setting of",
+            Self::Lease(..) | Self::All(_) => "Changed a rule of",
         }
     }
 

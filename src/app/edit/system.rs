@@ -3,7 +3,6 @@
 //! Lock services differ in their settings, faults and limits. Whatever the new one does not support
 //! is dropped, so that the scenario stays valid.
 
-use crate::app::edit::fencing;
 use crate::app::run::Run;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::model::service::System;
@@ -44,7 +43,7 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
 
     let Ok(run) = Run::from_scenario(scenario) else { return };
     if issues_tokens(&run) == Some(false) {
-        fencing::turn_off(scenario);
+        scenario.remove_fences();
     }
     if run.warnings.iter().any(|warning| warning.path == "service.first_token") {
         scenario.service.first_token = None;

@@ -6,7 +6,6 @@
 
 use crate::app::control::sliders;
 use crate::app::edit::Edit;
-use crate::app::edit::fencing::is_fenced;
 use crate::app::run::ShownScenario;
 use leaseline_draw::view::interaction::control::{ENDLESS, Emphasis, Slider, Target};
 use leaseline_draw::view::interaction::gesture::Precision;
@@ -150,7 +149,7 @@ impl Setting {
     fn fencing(scenario: &Scenario) -> Option<Self> {
         let position = |is_on: bool| {
             let mut switched = scenario.clone();
-            if is_fenced(scenario) != is_on {
+            if scenario.is_fenced() != is_on {
                 Edit::Fencing(is_on).apply(&mut switched).ok()?;
             }
             let file = print(&switched);
@@ -379,7 +378,7 @@ mod tests {
         let settings = Setting::all(app.shown())[..1].to_vec();
         let form = ExerciseForm { goal: Goal::Harm, settings };
         let file = form.build(app.shown()).unwrap();
-        assert_eq!(file["lesson"]["steps"][0]["task"]["answer"]["/clients/0/pauses/0/for"], "13s");
+        assert_eq!(file["lesson"]["steps"][0]["task"]["answer"]["/clients/0/pauses/0/for"], "14s");
         assert_ne!(file["clients"][0]["pauses"][0]["for"], "13s");
         assert!(!app.scenario().summary.is_empty() && file.get("summary").is_none());
 

@@ -421,7 +421,7 @@ fn the_strip_agrees_with_dragging() {
         let handle = choice.get(&handles);
         app.apply(handle.follow.clone());
         let sweep = app.sweep_source().unwrap().sweep().unwrap();
-        let stretches = sweep.clone().run();
+        let stretches = sweep.clone().run().actual;
         let Some(positions) = sweep.positions() else { continue };
 
         for target in targets {

@@ -1,5 +1,7 @@
 //! Tests what presses and drags do, from the hit test to the undo history.
 
+use crate::app::edit::PauseRef;
+use crate::app::state::early_pause;
 use std::rc::Rc;
 
 use leaseline_analysis::sweep::RunOutcome;
@@ -106,19 +108,19 @@ fn at(seconds: f64) -> Instant {
 }
 
 fn bank() -> Playground {
-    Playground::new(page("two-deposits"))
+    Playground::new(early_pause())
 }
 
 fn load(scenario: &Scenario) -> App {
-    let mut app = page("two-deposits");
+    let mut app = early_pause();
     app.apply(Command::Load(print(scenario).to_string()));
     app
 }
 
 /// Returns the bank without its pause, after some edits.
 fn unpaused_bank(edits: impl IntoIterator<Item = Edit>) -> Playground {
-    let mut app = page("two-deposits");
-    app.apply(Command::New);
+    let mut app = early_pause();
+    app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
     edits.into_iter().for_each(|edit| app.apply(Command::Edit(edit)));
     Playground::new(app)
 }
@@ -447,7 +449,7 @@ fn a_write_in_a_loop_follows_the_pointer() {
     let round = r#"[{"work": "2s"}, {"write": "x"}]"#;
     let client =
         format!(r#"{{"name": "A", "steps": [{{"repeat": {{"times": 3, "steps": {round}}}}}]}}"#);
-    let mut app = page("two-deposits");
+    let mut app = early_pause();
     app.apply(Command::Load(format!(
         r#"{{"leaseline": 1, "resources": [{{"name": "db"}}], "clients": [{client}]}}"#
     )));
@@ -471,7 +473,7 @@ fn a_mouse_carries_a_pause_to_another_line_unless_the_drag_is_only_slanted() {
     assert_eq!(counts(&bank.drag(&[from, bank.on_line(B, 9.0), from])), [1, 0], "and back");
     assert_eq!(counts(&bank.hold(&[from, bank.on_line(B, 9.0)], Pointer::Finger)), [1, 0]);
 
-    let mut crowded = page("two-deposits");
+    let mut crowded = early_pause();
     for _ in 0..3 {
         crowded.apply(Command::Edit(Edit::AddClient));
     }
@@ -499,7 +501,7 @@ fn a_start_can_be_grabbed_wherever_it_was_left() {
 
 #[test]
 fn a_pause_that_the_playhead_cuts_off_has_no_end_there() {
-    let mut app = page("two-deposits");
+    let mut app = early_pause();
     app.apply(Command::SetPlayhead(at(3.8)));
     let playground = Playground::new(app);
     let targets = playground.scene.targets_at(playground.on_line(A, 3.8), Pointer::Mouse);
@@ -538,12 +540,13 @@ fn a_click_on_the_strip_shows_a_run_with_that_outcome() {
         Parameter::delay(MessageName::new(B, RequestKind::Write, 1)),
     ];
     for parameter in parameters {
-        let mut app = page("two-deposits");
+        let mut app = early_pause();
         app.apply(Command::Edit(Edit::Fencing(true)));
         app.apply(Command::Follow(parameter));
         let sweep = app.sweep_source().unwrap().sweep().unwrap();
-        let stretches = Rc::new(sweep.clone().run());
-        let strip = Strip::new(&sweep, stretches.clone(), app.scenario(), app.shown().run());
+        let rows = Rc::new(sweep.clone().run());
+        let stretches = &rows.actual;
+        let strip = Strip::new(&sweep, rows.clone(), app.scenario(), app.shown().run());
         let playground = Playground::with_strip(app, Some(Rc::new(strip)));
         let Some(area) = playground.scene.strip_area else {
             assert_eq!(stretches.len(), 1, "{parameter:?}");

@@ -1,6 +1,7 @@
 //! Chooses what the strip below the time axis shows.
 //!
-//! The strip *follows* one handle: the one that is held or focused, or that was last. Its sweep is
+//! The strip *follows* one handle: the one that is held or focused, or that was last if it makes a
+//! difference, or else that of the headline's cause. Its sweep is
 //! of the committed scenario, so that it stays the same throughout a drag.
 
 use std::rc::Rc;
@@ -54,7 +55,7 @@ impl SweepSource {
         Self { committed, followed, insertion, has_fixed_end }
     }
 
-    /// Returns the sweep of the followed handle, or else of the end of the first pause.
+    /// Returns the sweep of the followed handle, or else of the run's main one.
     pub(crate) fn sweep(&self) -> Option<Sweep> {
         let committed = &self.committed;
         let mut shown = committed.clone();
@@ -64,7 +65,7 @@ impl SweepSource {
             shown = Shared::new(ShownScenario::new(Rc::new(scenario)).ok()?);
         }
 
-        let mut parameters = self.followed.into_iter().chain(strip::first_pause_end(shown.run()));
+        let mut parameters = self.followed.into_iter().chain(strip::main_handle(shown.run()));
         let sweep = parameters.find_map(|it| strip::sweep(&shown.scenario, shown.run(), it))?;
         // A drag is measured against the committed scenario, and keeps its axis.
         let extent = Extent::of(&committed.scenario, committed.run());

@@ -1,7 +1,6 @@
 //! The figure that Share saves, and the name of its file.
 
 use crate::app::document::version::Version;
-use crate::app::edit::fencing::is_fenced;
 use crate::app::share::check::slug;
 use leaseline_draw::figure::{EXTENSION, FigureFile};
 use leaseline_draw::pictures::stable_hash;
@@ -37,7 +36,7 @@ impl Version {
 
         let mut parts = vec![self.file_name()];
         if self.edited || self.source.name.is_none() {
-            let fencing = if is_fenced(&self.scenario) { "fenced" } else { "unfenced" };
+            let fencing = if self.scenario.is_fenced() { "fenced" } else { "unfenced" };
             let hash = stable_hash(&print(&self.scenario).to_string());
             // The top 24 bits make six hexadecimal digits.
             let short_hash = format!("{:06x}", hash >> 8);

@@ -4,8 +4,8 @@
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{NO_PLAYGROUND_QUERY, Settings, Theme, Ui};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
-use leaseline_engine::Run;
 use leaseline_engine::sim::setting::keyword_enums;
+use leaseline_engine::{Run, Scenario};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::net::IpAddr;
 
@@ -59,10 +59,10 @@ pub(crate) struct Snippet {
 const CHROME_HEIGHT: u32 = 98;
 
 /// Returns the frame height in pixels at which a run's drawing fits a typical column of text.
-pub(crate) fn height_for(run: &Run, settings: Settings) -> u32 {
+pub(crate) fn height_for(scenario: &Scenario, run: &Run, settings: Settings) -> u32 {
     const COLUMN_WIDTH: u32 = 700;
     let layout = Layout { steady: true, ..Layout::minimal(COLUMN_WIDTH) }.with_view(settings.view);
-    let strip = settings.strip.then(Strip::default);
+    let strip = settings.strip.then(|| Strip::empty(scenario));
     let options = SceneOptions { strip: strip.as_ref(), ..SceneOptions::default() };
     let drawing = Scene::with_options(run, &layout, options).frame.size.y.get().ceil() as u32;
     if settings.ui == Ui::Bare { drawing } else { drawing + CHROME_HEIGHT }

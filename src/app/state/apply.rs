@@ -19,7 +19,7 @@ use crate::app::run::Run;
 use crate::app::state::App;
 use crate::app::viewport::Viewport;
 use leaseline_analysis::sweep::{Edge, Parameter};
-use leaseline_course::gallery::DEFAULT_SCENARIO;
+use leaseline_course::gallery::{DEFAULT_SCENARIO, FENCED_VARIANT};
 use leaseline_draw::figure::{FigureSource, is_svg};
 use leaseline_draw::view::Folding;
 use leaseline_engine::scenario::{self, Document, Errors, Scenario};
@@ -35,6 +35,7 @@ impl App {
                 Ok(version) => self.open(version),
                 Err(error) => panels.notify(error),
             },
+            Command::ShowFix => self.try_open(fenced_default()),
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => {
@@ -96,7 +97,9 @@ impl App {
                 // Otherwise the first click with the tool would only close the popover.
                 self.select(None);
             }
-            Command::Follow(parameter) => viewport.followed = Some(parameter),
+            Command::Follow(parameter) => viewport.hold(parameter),
+            Command::LetGo => viewport.is_handle_held = false,
+            Command::FollowCause => viewport.followed = None,
             Command::Select(selection) => self.select(selection),
             Command::EditInitialValue(lane) => self.edit_initial_value(lane),
             Command::Highlight(record) => {
@@ -112,10 +115,7 @@ impl App {
             Command::CollapseGaps(on) => viewport.collapses_gaps = on,
             Command::Fold(folding) => viewport.folding = folding,
 
-            Command::OpenText => {
-                panels.text_file_name.clone_from(&before.source.figure_name);
-                panels.open_text(&before);
-            }
+            Command::OpenText => panels.open_text(&before),
             Command::CheckText(text) => {
                 panels.clear_errors();
                 panels.text = Some(SourceText::new(&text));
@@ -432,6 +432,10 @@ impl App {
         self.viewport = Viewport::new(self.shown());
         self.panels.clear_errors();
     }
+}
+
+fn fenced_default() -> Result<Version, Errors> {
+    Version::new(built_in(DEFAULT_SCENARIO).source, Some(FENCED_VARIANT.to_owned()))
 }
 
 /// Returns the JSON of the scenario that "New" opens: the playground's own, without its pause.

@@ -5,7 +5,7 @@ use crate::app::command::Command;
 use crate::app::edit::experiment::Experiment;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{ClientEdit, Edit, MessageEdit, NewStep, PauseEdit, PauseRef, StepEdit};
-use crate::app::state::{App, page};
+use crate::app::state::{App, early_pause, page};
 use leaseline_engine::Verdict;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::model::service::System;
@@ -47,8 +47,6 @@ fn a_check_from_the_popover_is_the_one_from_the_code_and_can_be_switched_off() {
 
 #[test]
 fn starting_over_lands_a_rejected_deposit_under_every_lock_and_check() {
-    assert!(Experiment::start_over(page("two-deposits").shown(), WRITE).is_none());
-
     let systems = System::ALL.iter().map(|system| Edit::System(*system));
     let locks = systems.chain(Preset::all().iter().map(Edit::Preset));
     let mut offered = 0;
@@ -63,7 +61,12 @@ fn starting_over_lands_a_rejected_deposit_under_every_lock_and_check() {
                 app.shown().plan().ttl.unwrap_or_default().times(3) + Duration::from_seconds(30);
             app.apply(Command::Edit(Edit::Pause(PAUSE, PauseEdit::Duration(outlasting))));
             app.apply(Command::Edit(guard.clone()));
-            let Some(experiment) = Experiment::start_over(app.shown(), WRITE) else { continue };
+            let writes = &app.shown().run().report.history.writes;
+            if !writes.iter().any(|it| it.client == WRITE.client && it.outcome == Outcome::Rejected)
+            {
+                continue;
+            }
+            let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
             if !experiment.is_on {
                 edit_program(&mut app, experiment.toggle);
             }
@@ -83,25 +86,59 @@ fn starting_over_lands_a_rejected_deposit_under_every_lock_and_check() {
 }
 
 #[test]
-fn fencing_and_starting_over_end_the_default_run_at_170() {
-    let mut app = page("two-deposits");
-    app.apply(Command::Edit(Edit::Fencing(true)));
-    assert_eq!(balance(&app), 120);
-    let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
-    edit_program(&mut app, experiment.toggle);
-    assert_eq!(balance(&app), 170);
-    assert!(Experiment::start_over(app.shown(), WRITE).unwrap().is_on);
+fn only_fencing_saves_the_deposit_of_the_default_run() {
+    for keyword in leaseline_verify::fixtures::TEXTBOOK_SYSTEMS {
+        for checks_first in [false, true] {
+            let mut app = page("two-deposits");
+            let system = System::ALL.iter().find(|system| system.keyword == keyword).unwrap();
+            app.apply(Command::Edit(Edit::System(*system)));
+            if checks_first {
+                edit_program(&mut app, ClientEdit::Add(NewStep::Check));
+            }
+            assert_eq!(balance(&app), 150, "{keyword}, {checks_first}");
+
+            let axis_end = app.shown().axis_end();
+            app.apply(Command::Edit(Edit::Fencing(true)));
+            assert_eq!(balance(&app), 170, "{keyword}, {checks_first}");
+            assert_eq!(app.shown().axis_end(), axis_end, "{keyword}, {checks_first}");
+        }
+    }
 }
 
 #[test]
-fn starting_over_is_offered_only_if_the_client_hears_of_the_rejection() {
+fn the_shortcut_from_the_course_is_the_default_run_with_fencing_on() {
+    let mut switched = page("two-deposits");
+    switched.apply(Command::Edit(Edit::Fencing(true)));
+    let mut app = page("paused-holder");
+    app.apply(Command::ShowFix);
+    assert_eq!(app.scenario(), switched.scenario());
+
+    let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
+    edit_program(&mut app, experiment.toggle);
+    assert_eq!(balance(&app), 120);
+}
+
+#[test]
+fn every_client_of_a_new_scenario_starts_over() {
+    let mut app = page("paused-holder");
+    app.apply(Command::New);
+    app.apply(Command::Edit(Edit::AddClient));
+    for client in app.shown().plan().run_info.clients() {
+        assert!(
+            Experiment::start_over(app.shown(), MessageName { client, ..WRITE }).unwrap().is_on
+        );
+    }
+}
+
+#[test]
+fn a_client_starts_over_only_if_it_hears_of_the_rejection() {
     for (seconds, is_heard) in [(4, true), (6, false)] {
         let mut app = page("two-deposits");
         app.apply(Command::Edit(Edit::Fencing(true)));
         let delay = MessageEdit::Delay(Duration::from_seconds(seconds));
         app.apply(Command::Edit(Edit::Message(WRITE, delay)));
 
-        assert_eq!(Experiment::start_over(app.shown(), WRITE).is_some(), is_heard);
+        assert_eq!(balance(&app) == 170, is_heard);
         let answer = &Selection::Message(WRITE).effects(app.shown())[0];
         assert_eq!(answer.ends_with("A had timed out, and never learns the answer."), !is_heard);
     }
@@ -109,11 +146,11 @@ fn starting_over_is_offered_only_if_the_client_hears_of_the_rejection() {
 
 #[test]
 fn a_client_that_quit_before_its_write_can_start_over() {
-    let mut noticed = page("two-deposits");
+    let mut noticed = early_pause();
     let mut file = noticed.document.version().to_json();
     file["clients"][0]["lease"] = json!({ "loss_detection": "deadline" });
     noticed.apply(Command::Load(file.to_string()));
-    let mut checked = page("two-deposits");
+    let mut checked = early_pause();
     edit_program(&mut checked, ClientEdit::Add(NewStep::Check));
     for mut app in [noticed, checked] {
         assert_eq!(balance(&app), 120);

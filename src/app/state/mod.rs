@@ -194,3 +194,16 @@ impl App {
 pub(crate) fn page(scenario: &str) -> App {
     App::new(&Route { scenario: Some(scenario.to_owned()), ..Route::default() })
 }
+
+/// Creates an app that shows the file at `path`, which is relative to `crates/verify/tests/it`.
+#[cfg(test)]
+pub(crate) fn page_of_file(path: &str) -> App {
+    let json = leaseline_verify::files::read(&format!("crates/verify/tests/it/{path}"));
+    App::new(&Route { document: Some(json), ..Route::default() })
+}
+
+/// Creates an app that shows two deposits, with a pause in the middle of A's work. Nobody starts over.
+#[cfg(test)]
+pub(crate) fn early_pause() -> App {
+    page_of_file("pictures/early-pause.json")
+}

@@ -49,7 +49,7 @@ fn rename(app: &mut App, client: usize, name: &str) {
     app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(name.into()))));
 }
 
-/// Returns the rows of the table of writes, as in "Accepted: A, token 33 ≥ 33".
+/// Returns the rows of the table of writes, as in "Accepted: A, token 33 ≥ fence 33".
 fn writes(app: &App) -> Vec<String> {
     let run = app.shown().run();
     let rows = run.report.table.rows.iter().map(|row| row.cells(&run.plan.run_info));
@@ -60,13 +60,20 @@ fn writes(app: &App) -> Vec<String> {
 fn fencing_and_one_pause_turn_a_new_scenario_into_the_textbook_figure() {
     let mut app = new_scenario();
     app.apply(Command::Edit(Edit::Fencing(true)));
-    assert_eq!(writes(&app), ["Accepted: A, token 33 ≥ 33", "Accepted: B, token 34 ≥ 34"]);
-    rename(&mut app, 0, "Client 1");
-    rename(&mut app, 1, "クライアント 2");
-    draw(&mut app, Tool::Pause, A, 3000, 15_000);
     assert_eq!(
         writes(&app),
-        ["Accepted: クライアント 2, token 34 ≥ 34", "Rejected: Client 1, token 33 < 34"]
+        ["Accepted: A, token 33 ≥ fence 33", "Accepted: B, token 34 ≥ fence 34"]
+    );
+    rename(&mut app, 0, "Client 1");
+    rename(&mut app, 1, "クライアント 2");
+    draw(&mut app, Tool::Pause, A, 2000, 15_000);
+    assert_eq!(
+        writes(&app),
+        [
+            "Accepted: クライアント 2, token 34 ≥ fence 34",
+            "Rejected: Client 1, token 33 < fence 34",
+            "Accepted: Client 1, token 35 ≥ fence 35"
+        ]
     );
 }
 
@@ -75,7 +82,10 @@ fn a_late_write_is_accepted_if_the_new_holder_is_paused_too() {
     let mut app = page("paused-holder");
     // The drag goes from right to left.
     draw(&mut app, Tool::Pause, B, 17_000, 11_400);
-    assert_eq!(writes(&app), ["Accepted: A, token 33 ≥ 32", "Accepted: B, token 34 ≥ 33"]);
+    assert_eq!(
+        writes(&app),
+        ["Accepted: A, token 33 ≥ fence 32", "Accepted: B, token 34 ≥ fence 33"]
+    );
 }
 
 #[test]
@@ -118,7 +128,7 @@ fn a_write_can_be_added_moved_and_removed() {
         writes.filter(|write| write.client == A).map(|write| write.decided_at).collect()
     };
     draw(&mut app, Tool::Write, A, 2000, 2000);
-    assert_eq!(times_of_a(&app), [at(2300), at(4000)], "the other write stays where it was");
+    assert_eq!(times_of_a(&app), [at(2300), at(3000)], "the other write stays where it was");
 
     // The new write follows `acquire`, `work`, `read`, `work` and its own read. It travels for
     // 100 ms.
@@ -273,19 +283,15 @@ fn the_checklist_agrees_with_the_guarantee() {
 }
 
 #[test]
-fn a_new_client_has_its_own_amount_and_moves_nobody_across_the_storage() {
+fn a_new_client_has_its_own_amount_and_the_lowest_row() {
     let mut app = page("two-deposits");
-    let mut sides = Vec::new();
     for _ in 0..5 {
         app.apply(Command::Edit(Edit::AddClient));
         let run = app.shown().run();
         let info = &run.plan.run_info;
         let scene = Scene::new(run, &Layout::full(1200));
         let line = |process| scene.lane(process).unwrap().line;
-        let storage = line(info.resources().next().unwrap());
-        let is_above: Vec<_> = info.clients().map(|client| line(client) < storage).collect();
-        assert!(is_above.starts_with(&sides), "{is_above:?}");
-        sides = is_above;
+        assert!(info.clients().map(line).is_sorted());
 
         let amounts = BTreeSet::from_iter(info.clients().map(|client| info.addition(client, 1)));
         assert_eq!(amounts.len(), info.client_count);

@@ -122,7 +122,7 @@ impl App {
             _ => LinkTarget::Link(link::encode(&version.shared_scenario())?),
         };
         let settings = Settings { view: self.settings.view, ..options.figure.frame_settings() };
-        let height = height_for(self.shown().run(), settings);
+        let height = height_for(self.scenario(), self.shown().run(), settings);
         Ok(Snippet { base_url, target, title, settings, height })
     }
 

@@ -64,7 +64,10 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
                     onclick={click(dispatch, restart)}>{ "Start over" }</button>
             }
             if app.settings.playground { { lesson_menu(app, lesson, dispatch) } }
-            <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
+            <nav class="lesson-steps" aria-label="Steps">
+                <span aria-hidden="true">{ "Step" }</span>
+                { for steps }
+            </nav>
             if has_places {
                 <button type="button" class="quiet-button share-lesson" data-testid="share"
                     onclick={click(dispatch, app.share_command())}>{ "Share" }</button>

@@ -5,7 +5,7 @@
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::document::version::Version;
-use crate::app::edit::Edit;
+use crate::app::edit::fencing;
 use crate::app::lesson::{COURSE_LENGTH, LessonCommand, OpenLesson};
 use crate::app::run::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
@@ -60,32 +60,28 @@ pub(super) fn topics(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html 
     }
 }
 
-/// Renders the outcome of every length of the first pause, with fencing off and on.
+/// Renders the outcome of every length of the pause, with fencing and without.
 fn strips(scenario: &Rc<Scenario>) -> Html {
-    let row = |is_on: bool| {
-        let mut scenario = Scenario::clone(scenario);
-        Edit::Fencing(is_on).apply(&mut scenario).ok()?;
-        let shown = ShownScenario::new(Rc::new(scenario)).ok()?;
-        let strip = Strip::of_first_pause(&shown.scenario, shown.run()).standing_alone();
-        let state = if is_on { "on" } else { "off" };
-        let picture = |width: u32| {
-            let info = &shown.plan().run_info;
-            let hidden_lanes: &Vec<_> =
-                &info.clients().chain(info.nodes()).chain(info.resources()).collect();
-            let options = SceneOptions { hidden_lanes, strip: Some(&strip), ..Default::default() };
-            let layout = Layout::full(width);
-            let scene = Rc::new(Scene::with_options(shown.run(), &layout, options));
-            timeline(&TimelineProps::picture(scene, format!("fencing-{state}-{width}")))
-        };
-        Some(html! {
-            <figure data-testid={format!("strip-{state}")}>
-                <figcaption>{ format!("Fencing {state}") }</figcaption>
+    let Ok(scenario) = fencing::turned_on(scenario) else { return Html::default() };
+    let Ok(run) = scenario.run() else { return Html::default() };
+    let strip = Strip::of_main_handle(&scenario, &run).standing_alone();
+    let info = &run.plan.run_info;
+    let hidden_lanes: &Vec<_> =
+        &info.clients().chain(info.nodes()).chain(info.resources()).collect();
+    let picture = |width: u32| {
+        let options = SceneOptions { hidden_lanes, strip: Some(&strip), ..Default::default() };
+        let scene = Rc::new(Scene::with_options(&run, &Layout::full(width), options));
+        timeline(&TimelineProps::picture(scene, format!("strip-{width}")))
+    };
+    html! {
+        <div class="recap-strips">
+            <figure data-testid="recap-strip">
+                <figcaption>{ "With fencing, and without" }</figcaption>
                 <div class="strip-wide">{ picture(LessonDrawing::WIDTH) }</div>
                 <div class="strip-narrow">{ picture(LessonDrawing::PHONE_WIDTH) }</div>
             </figure>
-        })
-    };
-    html! { <div class="recap-strips">{ row(false) }{ row(true) }</div> }
+        </div>
+    }
 }
 
 fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {

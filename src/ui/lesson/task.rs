@@ -16,8 +16,10 @@ use crate::ui::lesson::press::press;
 use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
+use crate::ui::navigation::follow;
 use crate::ui::widgets::{Choice, STATUS_ID, TimeField, input_text, menu, time_field};
 use crate::web;
+use leaseline_course::gallery::{DEFAULT_SCENARIO, FENCED_VARIANT};
 use leaseline_engine::scenario::{Paragraph, Span, Task};
 use leaseline_engine::sim::time::Duration;
 use std::iter;
@@ -185,6 +187,7 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
                 }
                 <div class="task-extras">
                     <>{ for extra_buttons(app, lesson, dispatch) }</>
+                    { shortcut(app, lesson, dispatch) }
                     { solution_button(app, lesson) }
                 </div>
             </div>
@@ -193,13 +196,28 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     }
 }
 
+/// Returns whether this is the course's first step, on a page that may lead elsewhere.
+fn is_first_screen(app: &App, lesson: &OpenLesson) -> bool {
+    let is_page = !app.settings.is_embedded() && !app.panels.layout.presenting;
+    is_page && lesson.gallery_index() == Some(0) && lesson.index() == 0
+}
+
+/// Renders the link to the fix, for a visitor who has seen the problem and may not stay for the course.
+fn shortcut(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    html! {
+        if is_first_screen(app, lesson) && lesson.is_solved() && app.settings.playground {
+            <a class="quiet-button" data-testid="show-fix"
+                href={format!("?scenario={DEFAULT_SCENARIO}&variant={FENCED_VARIANT}")}
+                onclick={follow(dispatch, Command::ShowFix)}>{ "Skip ahead to the fix" }</a>
+        }
+    }
+}
+
 /// Renders the link to the chapter on the course's first screen.
 fn chapter_link(app: &App, lesson: &OpenLesson) -> Html {
-    let is_first_screen = lesson.gallery_index() == Some(0) && lesson.index() == 0;
-    let is_page = !app.settings.is_embedded() && !app.panels.layout.presenting;
     html! {
         // A single HTML file has no other pages.
-        if is_first_screen && is_page && !web::is_standalone() {
+        if is_first_screen(app, lesson) && !web::is_standalone() {
             <p class="read-instead">
                 { "Five lessons, about ten minutes. Or " }
                 <a href="chapter.html" data-testid="read-chapter">{ "read it as a chapter" }</a>

@@ -1,5 +1,7 @@
 //! The column beside the timeline, with a tab each for the writes, the events and the code.
+//! The settings of the selected item are below them.
 
+use super::popover::Popover;
 use super::{AppProps, code, events, writes};
 use crate::app::describe::typeset;
 use crate::app::panels::ColumnTab;
@@ -10,6 +12,12 @@ use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
+/// Returns whether there is a column, and the style sheet has room for it beside the drawing.
+pub(super) fn is_beside_drawing(app: &App, context: &PageContext) -> bool {
+    let has_column = !app.settings.is_embedded() && !app.panels.layout.presenting;
+    has_column && !context.is_narrow && app.panels.text.is_none()
+}
+
 pub(super) fn column(app: &Shared<App>, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let current = app.panels.layout.column_tab();
@@ -18,14 +26,17 @@ pub(super) fn column(app: &Shared<App>, context: &PageContext) -> Html {
         None if current == ColumnTab::Events => events::events(app, dispatch),
         None => writes::writes(app, dispatch),
     };
+    let is_docked = is_beside_drawing(app, context);
+    let has_settings = is_docked && app.settings.edit && settled.selection().is_some();
     html! {
-        <div class="column">
+        <div class={classes!("column", has_settings.then_some("has-settings"))}>
             if let Some(text) = settled.document.side_effect() {
                 <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
             }
             { part(AppProps { app: settled.clone(), dispatch: dispatch.clone() }, tabs) }
             // With its own key, each tab starts at the top.
             <div key={current.id()} role="tabpanel" aria-labelledby={current.id()}>{ content }</div>
+            if is_docked { <Popover app={settled.clone()} {is_docked} {dispatch} /> }
         </div>
     }
 }

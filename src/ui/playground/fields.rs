@@ -144,19 +144,6 @@ pub(super) fn name_error(app: &App) -> Option<&FieldError> {
     app.panels.field_error.as_ref().filter(|error| error.path.last_key() == "name")
 }
 
-/// Renders a button that stays pressed while an option is on.
-pub(super) fn toggle(
-    label: &'static str,
-    testid: &'static str,
-    is_pressed: bool,
-    onclick: Callback<MouseEvent>,
-) -> Html {
-    html! {
-        <button type="button" class="button" data-testid={testid} {onclick}
-            aria-pressed={is_pressed.to_string()}>{ label }</button>
-    }
-}
-
 /// Renders an input for the whole number at `path`.
 pub(super) fn amount_field(input: Input, path: Path, dispatch: &Callback<Command>) -> Html {
     input.render(dispatch, move |text| {

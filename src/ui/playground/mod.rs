@@ -118,7 +118,9 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 {dispatch}
                 onhelp={dispatch.reform(move |()| help.clone())}
             />
-            <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
+            if !column::is_beside_drawing(app, context) {
+                <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
+            }
         </div>
     }
 }

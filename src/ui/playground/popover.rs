@@ -1,4 +1,5 @@
-//! The popover that shows the settings of the selected item next to that item.
+//! The popover that shows the settings of the selected item next to that item. Where the column is
+//! beside the drawing, the popover is *docked* there instead, so that it covers nothing.
 
 use super::inspector::{inspector, title};
 use crate::app::command::Command;
@@ -24,7 +25,10 @@ const GAP: f64 = 8.0;
 pub(super) struct PopoverProps {
     pub app: Shared<App>,
     /// Whether a drag is in progress, which the popover must not cover.
+    #[prop_or_default]
     pub is_hidden: bool,
+    #[prop_or_default]
+    pub is_docked: bool,
     pub dispatch: Callback<Command>,
 }
 
@@ -33,7 +37,7 @@ pub(super) struct PopoverProps {
 /// The component stays mounted, because Yew runs the effects of a first render early, before the
 /// timeline has outlined the item.
 #[component]
-pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) -> Html {
+pub(super) fn Popover(PopoverProps { app, is_hidden, is_docked, dispatch }: &PopoverProps) -> Html {
     let selection = app.selection().filter(|_| app.settings.edit);
     let node = use_node_ref();
     use_dismissal(&node, dispatch);
@@ -41,21 +45,22 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
     // Place the popover for a new selection, after a drag and for another view. It stays put while
     // its own fields move the item.
     let popover = node.clone();
-    use_effect_with((selection, *is_hidden, app.settings.view), move |(selection, ..)| {
+    let floating = selection.filter(|_| !is_docked);
+    use_effect_with((floating, *is_hidden, app.settings.view), move |(selection, ..)| {
         if let Some(popover) = popover.cast()
             && let Some(selection) = selection
         {
             place(&popover, *selection);
         }
     });
-    use_clearance(&node, selection.filter(|_| !is_hidden));
+    use_clearance(&node, floating.filter(|_| !is_hidden));
     use_focus(&node, selection);
     let effects = use_memo((app.shown().clone(), selection), |(shown, selection)| {
         selection.map(|selection| selection.effects(shown)).unwrap_or_default()
     });
 
     let Some(selection) = selection else { return Html::default() };
-    let is_compact = selection.pause().is_some();
+    let is_compact = selection.pause().is_some() && !is_docked;
     let class = classes!(
         "card",
         "popover",
@@ -71,17 +76,18 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
                 { close_button("close-popover", onclose) }
             </div>
+            { inspector(app, selection, dispatch) }
+            // These change with every setting, so no control may follow them.
             if !effects.is_empty() {
                 <div class="effect" data-testid="effect">
                     { for effects.iter().map(|text| html! { <p>{ typeset(text) }</p> }) }
                 </div>
             }
-            { inspector(app, selection, dispatch) }
         </div>
     }
 }
 
-/// Moves the popover aside if an edit or its own growth makes it cover something important.
+/// Moves the popover aside if unfolding More makes it cover something important.
 #[hook]
 fn use_clearance(node: &NodeRef, selection: Option<Selection>) {
     let node = node.clone();
@@ -94,7 +100,6 @@ fn use_clearance(node: &NodeRef, selection: Option<Selection>) {
                     place(&popover, selection);
                 }
             };
-            clear();
             // The event of an opened <details> does not bubble.
             let options =
                 EventListenerOptions { phase: EventListenerPhase::Capture, passive: true };
@@ -120,8 +125,9 @@ fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
     use_window_event("pointerdown", move |event: &PointerEvent| {
         // A target that has already left the page may have been inside the popover.
         let target = event.target_dyn_into::<Element>();
+        let inside = ".popover, .stage, .has-settings > [role=tabpanel]";
         let is_outside =
-            |target: Element| target.is_connected() && !web::is_inside(&target, ".popover, .stage");
+            |target: Element| target.is_connected() && !web::is_inside(&target, inside);
         if target.is_some_and(is_outside) {
             close_on_press.emit(());
         }

@@ -6,7 +6,7 @@ use super::tools::{add_client, tools};
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::edit::Edit;
-use crate::app::edit::fencing::{Refusal, is_fenced};
+use crate::app::edit::fencing::Refusal;
 use crate::app::edit::tab::Tab;
 use crate::app::panels::FieldError;
 use crate::app::state::App;
@@ -60,7 +60,7 @@ pub(crate) fn fencing_control(app: &App, dispatch: &Callback<Command>) -> Html {
     let refusal = app.panels.fencing_refusal.as_ref().map(|refusal| explanation(refusal, dispatch));
     html! {
         <span class="fencing">
-            { fencing_switch(is_fenced(app.scenario()), dispatch) }
+            { fencing_switch(app.scenario().is_fenced(), dispatch) }
             { refusal.unwrap_or_default() }
         </span>
     }

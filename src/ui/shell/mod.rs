@@ -73,7 +73,7 @@ pub fn Page() -> Html {
         base_url: use_base_url(),
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
-        explorer: use_explorer(&app),
+        explorer: use_explorer(&app, &dispatch),
         dispatch,
     };
 

@@ -18,7 +18,7 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
     if intent.target == PointerTarget::Strip
         && let Some(area) = scene.strip_area
         && let Some(text) =
-            props.strip.as_ref().and_then(|strip| strip.describe_at(&scene.frame, at.x))
+            props.strip.as_ref().and_then(|strip| strip.describe_at(&scene.frame, area, at))
     {
         let style = position(scene, Point::new(at.x, area.y));
         return html! { <p class="strip-tip" data-testid="strip-tip" {style}>{ text }</p> };

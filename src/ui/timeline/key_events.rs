@@ -22,6 +22,10 @@ use yew::prelude::*;
 impl StageState {
     pub(super) fn key_down(&self, event: &KeyboardEvent) {
         let Some(target) = event.target_dyn_into::<Element>() else { return };
+        // A pointer may have put the focus here, and let go since.
+        if event.key().starts_with("Arrow") {
+            self.follow_focus(event);
+        }
         if self.handle_key(event, &target) {
             event.prevent_default();
             event.stop_propagation();

@@ -232,7 +232,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let placeholder_width = size::use_placeholder_width().filter(|_| is_prerendered);
     let scaled_width = use_scaled_width(available_width).filter(|_| !props.magnified);
     let width = scaled_width.or(placeholder_width).unwrap_or(available_width);
-    let max_height = size::use_drawing_height().filter(|_| props.is_playground());
+    let max_height = size::use_drawing_height(&node).filter(|_| props.is_playground());
     let layout = Layout { max_height, ..props.layout(width, *pinned_range) };
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
@@ -264,7 +264,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let follow_focus = stage.callback(StageState::follow_focus);
     let onfocusin = Callback::from(move |event: FocusEvent| {
         *focused.borrow_mut() = event.target_dyn_into();
-        follow_focus.emit(event);
+        follow_focus.emit(event.into());
     });
     use_gesture_cleanup(&stage);
 

@@ -115,14 +115,24 @@ impl StageState {
         self.scene.knobs.get(number_of::<usize>(target, "data-knob")?)
     }
 
-    /// Makes the strip follow the handle that has got the focus, if it can.
-    pub(super) fn follow_focus(&self, event: &FocusEvent) {
+    /// Makes the strip follow the handle that has the focus, if it can.
+    pub(super) fn follow_focus(&self, event: &Event) {
         let Some(target) = event.target_dyn_into::<Element>() else { return };
         self.follow(match (self.knob(&target), handle_of(&target)) {
             (Some(knob), _) => slider_parameter(&knob.slider),
             (None, Some(FocusedHandle::TimelineItem(item, part))) => item_parameter(item, part),
             _ => None,
         });
+        // What a pointer has just drawn gets the focus too.
+        if web::find(":root[data-input=pointer]").is_some() {
+            self.let_go();
+        }
+    }
+
+    fn let_go(&self) {
+        if self.props.strip.is_some() {
+            self.props.dispatch.emit(Command::LetGo);
+        }
     }
 
     fn follow(&self, parameter: Option<Parameter>) {
@@ -239,6 +249,7 @@ impl StageState {
         if !self.drag.borrow_mut().release(event.pointer_id(), &self.props.dispatch) {
             return;
         }
+        self.let_go();
         // A lesson judges the playhead's position once the gesture is committed.
         if self.props.lesson.is_some() && self.props.can_scrub() {
             self.props.dispatch.emit(Command::Commit);
@@ -254,6 +265,7 @@ impl StageState {
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
         if self.drag.borrow_mut().cancel_pointer(event.pointer_id(), &self.props.dispatch) {
+            self.let_go();
             self.refit();
         }
     }
@@ -281,6 +293,7 @@ impl StageState {
         if let Ok(mut drag) = self.drag.try_borrow_mut() {
             drag.commit_nudges(&self.props.dispatch);
         }
+        self.let_go();
     }
 
     /// Zooms on Ctrl+wheel or a touchpad pinch, and pans on Shift+wheel or a horizontal scroll.

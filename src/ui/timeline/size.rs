@@ -29,15 +29,26 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
     *width
 }
 
-/// Returns the height in pixels that the window leaves for the playground's drawing.
+/// Returns the height in pixels that the window leaves for the drawing in `node`, when the page is
+/// scrolled to the top. Returns `None` before the first render.
 #[hook]
-pub(super) fn use_drawing_height() -> Option<u32> {
-    /// The top bar, the headline, the toolbar and the bottom margin: `--chrome` in playground.css.
-    const CHROME_PX: u32 = 160;
-    let height = use_state_eq(web::window_height);
+pub(super) fn use_drawing_height(node: &NodeRef) -> Option<u32> {
+    /// The border of the timeline's card, and the page's margin below it.
+    const BOTTOM_PX: f64 = 10.0;
+
+    let height = use_state_eq(|| None);
     let setter = height.setter();
-    use_window_event("resize", move |_: &Event| setter.set(web::window_height()));
-    height.map(|height| (height as u32).saturating_sub(CHROME_PX))
+    let node = node.clone();
+    let available = move || {
+        let top = |element: Element| element.get_bounding_client_rect().top();
+        let above = top(node.cast()?) - top(web::find(":root")?);
+        Some((web::window_height()? - above - BOTTOM_PX) as u32)
+    };
+    let measure = Callback::from(move |()| setter.set(available()));
+    let on_resize = measure.clone();
+    use_window_event("resize", move |_: &Event| on_resize.emit(()));
+    use_effect_with((), move |()| measure.emit(()));
+    *height
 }
 
 /// If the reader's default font is large, returns the smaller width at which to lay out a drawing.

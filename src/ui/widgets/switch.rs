@@ -27,16 +27,25 @@ pub(crate) struct SwitchButton {
     pub command: Command,
 }
 
-/// Renders the fencing switch.
-pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
+/// Renders a switch that is either on or off.
+pub(crate) fn toggle(
+    label: &'static str,
+    testid: &'static str,
+    is_on: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
     html! {
-        <button type="button" class="switch" role="switch" data-testid="fencing"
-            aria-checked={is_on.to_string()}
-            onclick={click(dispatch, Command::Edit(Edit::Fencing(!is_on)))}>
+        <button type="button" class="switch" role="switch" data-testid={testid}
+            aria-checked={is_on.to_string()} {onclick}>
             <span class="track" aria-hidden="true"><i /></span>
-            <span>{ "Fencing" }</span>
+            <span>{ label }</span>
         </button>
     }
+}
+
+/// Renders the fencing switch.
+pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
+    toggle("Fencing", "fencing", is_on, click(dispatch, Command::Edit(Edit::Fencing(!is_on))))
 }
 
 /// Renders the switch that adds the lock's messages, or Raft's, to the drawing.

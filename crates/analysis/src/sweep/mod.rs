@@ -3,7 +3,7 @@
 //! A sweep first samples the axis at intervals of under 1% of its length, starting next to the
 //! value's current position. It then bisects between neighbors whose outcomes differ, down to the
 //! finest step by which a drag can move the value. So it can miss an outcome only if that outcome
-//! lies entirely between two samples.
+//! lies entirely between two samples. If fencing is on, the sweep is then repeated without it.
 
 mod outcome;
 mod parameter;
@@ -54,9 +54,35 @@ pub struct Stretch {
     pub outcome: Option<RunOutcome>,
 }
 
-/// A sweep in progress. Positions are numbered from the first one, in steps.
+/// The result of a sweep. Each row covers all positions, in order.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rows {
+    /// The outcomes of the scenario as it is.
+    pub actual: Vec<Stretch>,
+    /// Its outcomes without fencing. Empty unless fencing is on.
+    pub unfenced: Vec<Stretch>,
+}
+
+impl Rows {
+    /// Returns whether the class of the outcome depends on the position, in either row.
+    pub fn vary(&self) -> bool {
+        [&self.actual, &self.unfenced].into_iter().any(|row| {
+            let mut classes = row.iter().filter_map(|it| Some(it.outcome.as_ref()?.class));
+            classes.next().is_some_and(|first| classes.any(|class| class != first))
+        })
+    }
+}
+
+/// A sweep in progress.
 #[derive(Debug)]
 pub struct Sweeper {
+    actual: RowSweeper,
+    unfenced: Option<RowSweeper>,
+}
+
+/// One row of a sweep in progress. Positions are numbered from the first one, in steps.
+#[derive(Debug)]
+struct RowSweeper {
     sweep: Sweep,
     /// The first position, or `None` if the axis has no room for any.
     first: Option<Instant>,
@@ -97,16 +123,38 @@ impl Sweep {
     }
 
     /// Runs the whole sweep.
-    pub fn run(self) -> Vec<Stretch> {
+    pub fn run(self) -> Rows {
         let mut sweeper = Sweeper::new(self);
         while sweeper.step() {}
-        sweeper.stretches()
+        sweeper.rows()
     }
 }
 
 impl Sweeper {
     /// Starts a sweep.
     pub fn new(sweep: Sweep) -> Self {
+        let unfenced = sweep.scenario.is_fenced().then(|| {
+            let mut unfenced = sweep.clone();
+            unfenced.scenario.remove_fences();
+            RowSweeper::new(unfenced)
+        });
+        Self { actual: RowSweeper::new(sweep), unfenced }
+    }
+
+    /// Simulates one more position. Returns `false` once the sweep has ended.
+    pub fn step(&mut self) -> bool {
+        self.actual.step() || self.unfenced.as_mut().is_some_and(RowSweeper::step)
+    }
+
+    /// Returns what is known so far.
+    pub fn rows(&self) -> Rows {
+        let unfenced = self.unfenced.as_ref().map(RowSweeper::stretches);
+        Rows { actual: self.actual.stretches(), unfenced: unfenced.unwrap_or_default() }
+    }
+}
+
+impl RowSweeper {
+    fn new(sweep: Sweep) -> Self {
         let step = sweep.step.micros().max(1);
         let positions = sweep.positions();
         let first = positions.map(|range| range.from);
@@ -122,8 +170,7 @@ impl Sweeper {
         Self { sweep, first, stride, pending, last, outcomes: BTreeMap::new(), work: 0 }
     }
 
-    /// Runs the scenario at one more position. Returns `false` once the sweep has ended.
-    pub fn step(&mut self) -> bool {
+    fn step(&mut self) -> bool {
         let Some(first) = self.first.filter(|_| self.work < MAX_WORK) else { return false };
         let Some(index) = self.pending.pop().or_else(|| self.next_bisection()) else {
             return false;
@@ -160,8 +207,7 @@ impl Sweeper {
         RunOutcome::of(&run, parameter.subject(&run.plan.run_info))
     }
 
-    /// Returns what is known so far. The stretches cover all positions, in order.
-    pub fn stretches(&self) -> Vec<Stretch> {
+    fn stretches(&self) -> Vec<Stretch> {
         let Some(first) = self.first else { return Vec::new() };
         let position = |index: u64| first + self.sweep.step.times(index);
         let mut stretches = Vec::<Stretch>::new();
@@ -212,10 +258,10 @@ mod tests {
         let scenario = variant.unwrap_or(document.scenario);
         Sweep {
             extent: Some(Extent::of(&scenario, &scenario.run().unwrap())),
-            span: [millis(2000), millis(2000) + scenario.clients[0].pauses[0].duration],
+            span: [millis(2900), millis(2900) + scenario.clients[0].pauses[0].duration],
             scenario,
             parameter: Parameter::Pause { process: 0, index: 0, edge: Edge::End },
-            axis_end: millis(20_000),
+            axis_end: millis(24_000),
             step: Duration::from_millis(10),
         }
     }
@@ -226,16 +272,23 @@ mod tests {
 
     #[test]
     fn fencing_turns_harm_into_rejections_except_before_the_fence_rises() {
-        use OutcomeClass::{Fine, Harm, Late, Stopped};
-        let sweep = |variant| classes(&pause_end(variant).run());
+        use OutcomeClass::{Fine, Harm, Late};
+        let sweep = |variant| classes(&pause_end(variant).run().actual);
         assert_eq!(sweep(None), [Fine, Late, Harm].map(Some));
-        assert_eq!(sweep(Some("fenced")), [Fine, Late, Harm, Stopped].map(Some));
-        assert_eq!(sweep(Some("fenced reads")), [Fine, Late, Stopped].map(Some));
+        assert_eq!(sweep(Some("fenced writes")), [Fine, Late, Harm, Fine].map(Some));
+        assert_eq!(sweep(Some("fenced reads")), [Fine, Late, Fine].map(Some));
+    }
+
+    #[test]
+    fn the_second_row_is_the_sweep_with_fencing_off() {
+        let off = pause_end(None).run();
+        assert_eq!(off.unfenced, []);
+        assert_eq!(pause_end(Some("fenced")).run().unfenced, off.actual);
     }
 
     #[test]
     fn a_write_that_a_fixed_end_cuts_off_is_not_fine() {
-        let stretches = Sweep { extent: None, ..pause_end(None) }.run();
+        let stretches = Sweep { extent: None, ..pause_end(None) }.run().actual;
         assert!(
             classes(&stretches)
                 .ends_with(&[Some(OutcomeClass::Harm), Some(OutcomeClass::Unfinished)])
@@ -248,8 +301,8 @@ mod tests {
         for _ in 0..10 {
             assert!(sweeper.step());
         }
-        let stretches = sweeper.stretches();
+        let stretches = sweeper.rows().actual;
         assert_eq!(classes(&stretches), [None, Some(OutcomeClass::Harm), None]);
-        assert!((stretches[1].from..stretches[1].to).contains(&millis(15_000)));
+        assert!((stretches[1].from..stretches[1].to).contains(&millis(16_900)));
     }
 }

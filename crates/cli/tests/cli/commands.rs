@@ -184,7 +184,7 @@ fn output_fits_a_terminal() {
     fitted(&["explore", "two-deposits"]);
 
     let run = fitted(&["run", "two-deposits"]);
-    assert!(run.lines().count() < 24 && run.ends_with("A was paused for 13 s.\n"), "{run}");
+    assert!(run.lines().count() < 24 && run.ends_with("A was paused for 14 s.\n"), "{run}");
 }
 
 #[test]

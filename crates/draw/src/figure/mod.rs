@@ -102,7 +102,7 @@ impl FigureFile {
             return Err(FigureError::TooLarge);
         }
 
-        let strip = self.has_strip(run).then(|| Strip::of_first_pause(&self.scenario, run));
+        let strip = self.has_strip(run).then(|| Strip::of_main_handle(&self.scenario, run));
         let options = self.scene_options(strip.as_ref());
         let end = run.plan.until();
         let playhead = self.options.at.map(|at| at.min(end));
@@ -118,7 +118,7 @@ impl FigureFile {
     /// Returns where the picture of `run` has its drawing, or `None` if its width is invalid.
     pub fn placement(&self, run: &Run) -> Option<Placement> {
         // An empty strip takes as much room, and needs no sweep.
-        let strip = self.has_strip(run).then(Strip::default);
+        let strip = self.has_strip(run).then(|| Strip::empty(&self.scenario));
         Some(self.width().ok()?.placement(
             run,
             self.layers(run),

@@ -339,14 +339,14 @@ fn edited_deposits(edit: impl FnOnce(&mut Value)) -> Scene {
 
 #[test]
 fn a_value_without_room_stays_off_the_next_write() {
-    let scene = edited_deposits(|file| file["clients"][0]["pauses"][0]["for"] = "10.1s".into());
+    let scene = edited_deposits(|file| file["clients"][0]["pauses"][0]["for"] = "11.1s".into());
     assert!(has_text(&scene, "$120 →"));
 }
 
 #[test]
 fn a_crash_ends_a_pause_and_its_label_says_so() {
     let scene = edited_deposits(|file| {
-        file["faults"] = json!([{ "at": "8s", "crash": { "process": "A" } }]);
+        file["faults"] = json!([{ "at": "8.9s", "crash": { "process": "A" } }]);
     });
     assert!(has_text(&scene, "paused for 6"));
 }

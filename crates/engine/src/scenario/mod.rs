@@ -8,6 +8,7 @@ mod document;
 mod duration;
 pub(crate) mod error;
 mod expect;
+mod fencing;
 mod figure;
 mod format;
 pub mod json;

@@ -261,6 +261,8 @@ pub struct FaultInfo {
 pub struct SlowLink {
     /// One direction of the link.
     pub link: Hop,
+    /// Whether `link` stands for the links to all of a lock service's several servers.
+    pub is_to_all_servers: bool,
     /// The latency while the fault lasts.
     pub one_way: Duration,
 }

@@ -154,7 +154,7 @@ fn every_check_of_a_list_is_explained() {
     let mut scenario = paused_holder();
     scenario["resources"] = json!([{ "name": "storage", "check": ["idempotency-key", "token"] }]);
     scenario["clients"][0]["steps"][2] = json!({ "write": { "value": "a", "token": "reread" } });
-    assert_says(&explain(scenario), "it has no key, token 2 ≥ 2");
+    assert_says(&explain(scenario), "it has no key, token 2 ≥ fence 2");
 }
 
 #[test]
@@ -216,7 +216,7 @@ fn a_forgotten_fence_is_explained() {
     let run = explain(scenario);
     assert_eq!(paths(&run), ["faults[0]"]);
     assert_says(&run, "At 14.0 s: A fault starts: restart of storage");
-    assert_says(&run, "(fence forgotten)");
+    assert_says(&run, "fence 0 (after a restart)");
 }
 
 #[test]

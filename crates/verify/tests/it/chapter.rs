@@ -46,7 +46,7 @@ const FIGURES: [ChapterFigure; 9] = [
     ChapterFigure {
         file: "fenced",
         scenario: "two-deposits",
-        variant: Some("fenced"),
+        variant: Some("fenced writes"),
         control: "fencing",
     },
     ChapterFigure {

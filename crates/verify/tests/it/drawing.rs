@@ -3,6 +3,7 @@
 use fastrand::Rng;
 use leaseline_analysis::Analyze as _;
 use leaseline_draw::view::{Layers, Layout, Scene, SceneOptions, Shape, Sign, Strip, Subject, px};
+use leaseline_engine::Run;
 use leaseline_engine::Scenario;
 use leaseline_engine::scenario::ViewMode;
 use leaseline_engine::sim::time::Duration;
@@ -186,8 +187,8 @@ fn a_figure_leaves_out_a_resource_that_nothing_uses() {
 }
 
 #[test]
-fn the_default_run_shows_an_outdated_read_and_a_deposit_that_is_still_owed() {
-    let document = load("scenarios/two-deposits.json");
+fn a_balance_shows_an_outdated_read_and_a_deposit_that_is_still_owed() {
+    let document = load("crates/verify/tests/it/pictures/early-pause.json");
     let layout = Layout { steady: true, has_table: true, ..Layout::full(1000) };
     let mut short = document.scenario.clone();
     short.clients[0].pauses[0].duration = Duration::from_millis(7600);
@@ -198,8 +199,71 @@ fn the_default_run_shows_an_outdated_read_and_a_deposit_that_is_still_owed() {
     assert_eq!(harmful.outdated_by.map(|write| write.at), Some(late.at));
     assert!(harmful.cells(&run.plan.run_info).remark.contains("out of date after A's write"));
 
-    let fenced = document.variant("fenced").unwrap().scenario.explain().unwrap();
+    let fenced = picture_run("harmless-missing");
     assert!(texts(&Scene::new(&fenced, &layout)).contains(&"A’s $50 was rejected".to_owned()));
+    assert!(
+        texts(&Scene::new(&fenced, &playground(390, 530))).contains(&"$50 rejected".to_owned())
+    );
+}
+
+fn picture_run(name: &str) -> Run {
+    load(&format!("crates/verify/tests/it/pictures/{name}.json"))
+        .scenario
+        .explain()
+        .expect("a valid scenario")
+}
+
+fn playground(width: u32, height: u32) -> Layout {
+    Layout { steady: true, has_table: true, max_height: Some(height), ..Layout::full(width) }
+}
+
+#[test]
+fn four_clients_are_in_order_and_use_the_height_for_their_labels() {
+    let scene = Scene::new(&picture_run("four-clients"), &playground(1086, 640));
+    assert!(scene.lanes[..4].is_sorted_by_key(|lane| lane.line));
+    assert!((px(560)..=px(640)).contains(&scene.frame.pixel_size().y));
+    let all = texts(&scene).join("\n");
+    for label in ["writes $150", "writes $190", "partition", "think they"] {
+        assert!(all.contains(label), "{label}: {all}");
+    }
+}
+
+#[test]
+fn a_slow_link_to_every_server_names_none_and_a_repeated_release_has_one_label() {
+    let all =
+        texts(&Scene::new(&picture_run("redlock-slow-link"), &playground(1012, 490))).join("\n");
+    assert!(all.contains("slow link") && !all.contains("node-1"), "{all}");
+    assert_eq!(all.matches("B releases").count(), 1);
+}
+
+/// Returns the labels that a line with one of the `classes` comes within `margin` pixels of.
+fn struck_labels(scene: &Scene, classes: &[&str], margin: i32) -> Vec<String> {
+    let mut struck = Vec::new();
+    for shape in scene.shapes() {
+        let Shape::Lines { lines, class } = shape else { continue };
+        if class.to_string().split(' ').any(|name| classes.contains(&name)) {
+            for &(from, to) in lines {
+                let near = scene
+                    .labels()
+                    .filter(|it| it.area().grown(px(margin)).intersects_line(from, to));
+                struck.extend(near.map(|label| label.text.clone()));
+            }
+        }
+    }
+    struck
+}
+
+#[test]
+fn labels_keep_off_leader_lines_and_the_lines_of_clients() {
+    let document = load("scenarios/two-deposits.json");
+    for scenario in [document.variant("fenced").unwrap().scenario, document.scenario] {
+        let scene = Scene::new(&scenario.explain().unwrap(), &playground(390, 530));
+        assert_eq!(struck_labels(&scene, &["lead", "outdated"], -1), [""; 0]);
+    }
+    for width in (600..=1000).step_by(40) {
+        let scene = Scene::new(&picture_run("label-on-the-line"), &Layout::full(width));
+        assert_eq!(struck_labels(&scene, &["working", "waiting"], 3), [""; 0], "{width}");
+    }
 }
 
 #[test]
@@ -209,16 +273,16 @@ fn a_strip_has_bars_with_words_or_else_one_sentence() {
     for seed in 0..cases(40) {
         let scenario = crowded_run(seed);
         let run = scenario.explain().unwrap();
-        let strip = Strip::of_first_pause(&scenario, &run);
+        let strip = Strip::of_main_handle(&scenario, &run);
         let draw = |strip| {
             let options = SceneOptions { strip: Some(strip), ..SceneOptions::default() };
             Scene::with_options(&run, &layout, options)
         };
         let scene = draw(&strip);
-        let empty = Strip::default();
+        let empty = Strip::empty(&scenario);
         assert_eq!(scene.frame.size, draw(&empty).frame.size, "seed {seed}");
 
-        let has_sentence = texts(&scene).iter().any(|text| text.contains(" wherever "));
+        let has_sentence = texts(&scene).iter().any(|text| text.contains("no difference"));
         sentence_count += usize::from(has_sentence);
         let Some(area) = scene.strip_area else { continue };
         assert!(!has_sentence, "seed {seed}");

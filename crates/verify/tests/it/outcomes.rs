@@ -6,7 +6,7 @@ use leaseline_engine::table::Stop;
 use leaseline_engine::trace::describe::plain;
 use leaseline_engine::{Fate, FindingId, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{
-    NamedDocument, Version, documents_in, gallery_variant, has_finding, load, parse, run, versions,
+    NamedDocument, Version, documents_in, has_finding, load, parse, run, versions,
 };
 use serde_json::{Value, json};
 
@@ -59,8 +59,9 @@ fn an_outage_that_demotes_the_primary_is_degraded_at_every_length() {
 
 /// Returns the bank account without a pause, as JSON.
 fn bank() -> Value {
-    let mut file =
-        leaseline_engine::scenario::print(&gallery_variant("two-deposits", "short pause"));
+    let mut file = leaseline_engine::scenario::print(
+        &load("crates/verify/tests/it/pictures/early-pause.json").scenario,
+    );
     file["clients"][0]["pauses"] = json!([]);
     file
 }

@@ -84,7 +84,7 @@ impl Reader {
         let regex = |pattern| Regex::new(pattern).expect("a valid pattern");
         Self {
             comparison: regex(
-                r"^(?:token|term|version) (\d+) ([<≥=≠]) (\d+)(?: \(fence forgotten\))?$",
+                r"^(?:token|term|version) (\d+) ([<≥=≠]) (?:fence )?(\d+)(?: \(after a restart\))?$",
             ),
             sum: regex(r"^ (?:writes|retries) (-?\$?\d+) ([+−]) \$?(\d+)"),
             amount: regex(r"(?:'s |\()([−+]?)\$?(\d+)"),

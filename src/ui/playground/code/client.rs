@@ -44,7 +44,7 @@ impl ClientEditor {
     }
 
     fn set(&self, key: &'static str, value: &str) -> Edit {
-        self.edit(ClientEdit::Lease(key, ValueEdit::Put(value.into())))
+        self.edit(ClientEdit::set(key, value))
     }
 
     /// Renders the input for a lease setting. Unless `field` says otherwise, emptying it restores

@@ -9,7 +9,7 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::{Input, text_field};
-use crate::ui::widgets::{TimeField, click, time_field};
+use crate::ui::widgets::{TimeField, click, time_field, toggle};
 use leaseline_engine::scenario::{Fault, print};
 use leaseline_engine::sim::time::{Duration, Offset};
 use leaseline_engine::trace::FaultInfo;
@@ -98,14 +98,8 @@ fn clean_switch(shown: &ShownScenario, dispatch: &Callback<Command>, index: usiz
         Some(Fault::Shutdown { .. }) => true,
         _ => return Html::default(),
     };
-    let toggle = Command::Edit(Edit::Fault(index, FaultEdit::Clean(!is_clean)));
-    html! {
-        <button type="button" class="switch" role="switch" data-testid="fault-clean"
-            aria-checked={is_clean.to_string()} onclick={click(dispatch, toggle)}>
-            <span class="track" aria-hidden="true"><i /></span>
-            <span>{ "Clean shutdown" }</span>
-        </button>
-    }
+    let edit = Edit::Fault(index, FaultEdit::Clean(!is_clean));
+    toggle("Clean shutdown", "fault-clean", is_clean, click(dispatch, Command::Edit(edit)))
 }
 
 pub(super) fn transfer_fields(

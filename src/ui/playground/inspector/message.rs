@@ -1,6 +1,6 @@
 //! The settings of a write, a read or another message.
 
-use super::{Fields, amount_field, text_field, toggle};
+use super::{Fields, amount_field, text_field};
 use crate::app::command::Command;
 use crate::app::edit::experiment::Experiment;
 use crate::app::edit::program::{json_path, step_at};
@@ -9,7 +9,7 @@ use crate::app::edit::{Edit, MessageEdit, message_faults};
 use crate::app::state::App;
 use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::Input;
-use crate::ui::widgets::{TimeField, click, time_field};
+use crate::ui::widgets::{TimeField, click, time_field, toggle};
 use leaseline_engine::scenario::{Action, step_path};
 use leaseline_engine::sim::protocol::MessageName;
 use leaseline_engine::sim::time::Duration;
@@ -31,13 +31,13 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
         .reform(move |delay| Command::Preview(Edit::Message(message, MessageEdit::Delay(delay))));
     let delay = TimeField::new("delayed by", "message-delay", Some(faults.delay));
 
-    // Each button reverses its current state.
+    // Each switch reverses its current state.
     let is_duplicated = faults.duplicate_after.is_some();
     let duplicate = MessageEdit::Duplicate((!is_duplicated).then_some(DUPLICATE_DELAY));
     let lose = MessageEdit::Lost(!faults.lost);
     let repeat_delay = TimeField {
         min: Duration::from_millis(1),
-        ..TimeField::new("again after", "message-again-after", faults.duplicate_after)
+        ..TimeField::new("after", "message-again-after", faults.duplicate_after)
     };
     let preview_repeat = dispatch.reform(move |after| {
         Command::Preview(Edit::Message(message, MessageEdit::Duplicate(Some(after))))
@@ -46,31 +46,33 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
         <>
             { value_field(app, dispatch, message) }
             { time_field(delay, preview, dispatch) }
-            <span class="line-break" />
-            { experiments(app, dispatch, message) }
-            { toggle("Drop it", "message-dropped", faults.lost, onclick(lose)) }
-            { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
-            if is_duplicated { { time_field(repeat_delay, preview_repeat, dispatch) } }
+            <div class="switch-list">
+                { experiments(app, dispatch, message) }
+                { toggle("Lose it in the network", "message-dropped", faults.lost, onclick(lose)) }
+                <div>
+                    { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
+                    if is_duplicated { { time_field(repeat_delay, preview_repeat, dispatch) } }
+                </div>
+            </div>
         </>
     };
 
     Fields { usual, ..Fields::default() }
 }
 
-/// Renders the changes to its client's program that a write offers, on a line of their own.
+/// Renders the changes to its client's program that a write offers.
 fn experiments(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Html {
     let editor = ClientEditor::new(app, message.client.index(), dispatch);
-    let button = |label, testid, Experiment { is_on, toggle: edit }| {
+    let switch = |label, testid, Experiment { is_on, toggle: edit }| {
         toggle(label, testid, is_on, click(dispatch, Command::Edit(editor.edit(edit))))
     };
     let check = Experiment::check_first(app.shown(), message);
     let start_over = Experiment::start_over(app.shown(), message);
     html! {
-        if check.is_some() || start_over.is_some() {
-            { check.map(|it| button("Check the lease first", "check-first", it)) }
-            { start_over.map(|it| button("Start over", "start-over", it)) }
-            <span class="line-break" />
-        }
+        <>
+            { check.map(|it| switch("Check the lease first", "check-first", it)) }
+            { start_over.map(|it| switch("Start over if rejected", "start-over", it)) }
+        </>
     }
 }
 

@@ -9,7 +9,7 @@ mod message;
 pub(super) mod moment;
 mod pause;
 
-use super::fields::{Fields, amount_field, more_fields, put_duration, text_field, toggle};
+use super::fields::{Fields, amount_field, more_fields, put_duration, text_field};
 use crate::app::command::Command;
 use crate::app::describe;
 use crate::app::edit::selection::Selection;

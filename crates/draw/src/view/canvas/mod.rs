@@ -210,12 +210,14 @@ impl<'a> Canvas<'a> {
     pub(crate) fn finish(mut self) -> (Stack, Vec<Lane>) {
         self.place_labels(Priority::Remark);
         // A ring that peeks out from behind a symbol or a grip would look like a part of it, and could
-        // not be grabbed. It moves up, out of the way.
+        // not be grabbed. It moves up, or down at the top of the drawing.
         for lane in &mut self.lanes {
             for handle in Rc::make_mut(&mut lane.handles) {
                 let core = Area::around(handle.area.middle(), size::GAP_XS);
                 if handle.ring.is_some() && self.symbols.overlaps(core) {
-                    handle.area.y = handle.area.y - size::PILL.half() - size::SMALL_SIGN;
+                    let shift = size::PILL.half() + size::SMALL_SIGN;
+                    let has_room_above = handle.area.middle().y - shift >= size::SIGN;
+                    handle.area.y += if has_room_above { -shift } else { shift };
                 }
                 // A grip would hide another request's arrow, and take a press that is meant for it.
                 handle.grip.take_if(|at| self.placer.arrows_through(Handle::pill_at(*at)) > 1);
@@ -704,8 +706,7 @@ impl<'a> Canvas<'a> {
             priority: Priority::Remark,
             lane: self.current_lane,
             request,
-            // A fallback points at its shape from afar.
-            fallbacks: if self.is_quiet() { Vec::new() } else { fallbacks },
+            fallbacks,
             mark: None,
             remark: Some(remark),
         });
@@ -783,12 +784,14 @@ impl<'a> Canvas<'a> {
             }
             self.current_lane = lane;
             let leader_rows = match remark {
-                _ if self.is_quiet() => 0,
+                // Among many lanes, only a short leader line can be followed.
+                _ if self.is_quiet() => priority.leader_rows().min(2),
                 // A remark has a mark only as its last resort.
                 Some(_) => Priority::Headline.leader_rows(),
                 None => priority.leader_rows(),
             };
-            let owner = |mark| Owner { mark, leader_rows, leader_bounds };
+            let is_optional = self.is_quiet() || (self.layout.has_table && remark.is_some());
+            let owner = |mark| Owner { mark, leader_rows, leader_bounds, is_optional };
             let mut choices = [Fallback { request, mark }].into_iter().chain(fallbacks);
             if choices.any(|it| self.place_for(it.request, it.mark.map(owner)).is_some()) {
                 said.extend(remark);
@@ -797,7 +800,7 @@ impl<'a> Canvas<'a> {
         self.current_lane = selected_lane;
     }
 
-    /// Returns whether the drawing is so busy that it leaves the uneventful writes to the table.
+    /// Returns whether the drawing is so busy that it leaves the uneventful decisions to the table.
     pub(crate) fn is_quiet(&self) -> bool {
         let crowd = if self.frame.is_narrow() { 3 } else { 4 };
         self.layout.has_table && self.info.client_count >= crowd && self.info.group.is_none()

@@ -26,6 +26,7 @@ use crate::view::canvas::options::SceneOptions;
 use crate::view::canvas::{Canvas, distinctive_ending};
 use crate::view::geometry::frame::{AXIS_HEIGHT, Frame};
 use crate::view::geometry::gaps::Gaps;
+use crate::view::geometry::labels::LINE_HEIGHT;
 use crate::view::geometry::layout::Layout;
 use crate::view::geometry::metrics::{Content, Metrics};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
@@ -139,18 +140,12 @@ impl Scene {
         let scale = metrics.scale;
         let axis = lanes.end + size::GAP_S;
         let timeline_size = Point::new(metrics.width, axis + AXIS_HEIGHT);
-        // The strip counts even if it is absent, so that the first pause does not resize the drawing.
-        if let Some(height) = layout.max_height {
-            let needed = timeline_size.y + strip::height(&scale);
-            let max_zoom = height as i32 * 100 / needed.whole_pixels();
-            if max_zoom.max(100) < layout.zoom() {
-                let layout = Layout { max_zoom, max_height: None, ..*layout };
-                return Self::lay_out(run, &layout, options, notice);
-            }
+        if let Some(fitted) = fit_to_window(layout, &metrics, timeline_size.y) {
+            return Self::lay_out(run, &fitted, options, notice);
         }
 
         // The drawing grows downward to make room for the strip and the notice.
-        let strip_height = options.strip.map_or(Px::ZERO, |_| strip::height(&scale));
+        let strip_height = options.strip.map_or(Px::ZERO, |it| strip::height(&scale, it.is_fenced));
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
         let size = timeline_size.shifted(Px::ZERO, strip_height + notice_height);
         let frame = Frame {
@@ -215,6 +210,23 @@ impl Scene {
         title.draw(&mut scene);
         scene
     }
+}
+
+/// Shares out [`Layout::max_height`]: first among the clients' lanes, which then have room for more
+/// labels, and then for magnification. Returns `None` if the layout stays as it is.
+fn fit_to_window(layout: &Layout, metrics: &Metrics, timeline_height: Px) -> Option<Layout> {
+    let available = layout.max_height? as i32;
+    // The tallest strip counts even if it is absent, so that neither the first pause nor fencing
+    // resizes the drawing.
+    let is_fenced = true;
+    let needed = (timeline_height + strip::height(&metrics.scale, is_fenced)).whole_pixels();
+
+    let side_count = 2 * metrics.thin_lane_count;
+    let share = (available - needed).checked_div(side_count).unwrap_or(0);
+    let lane_padding = share.clamp(0, LINE_HEIGHT.whole_pixels());
+    let max_zoom = available * 100 / (needed + lane_padding * side_count);
+    let fitted = Layout { max_height: None, max_zoom, lane_padding, ..*layout };
+    (lane_padding > 0 || fitted.zoom() != layout.zoom()).then_some(fitted)
 }
 
 /// Describes a drawing for screen readers.

@@ -17,10 +17,13 @@ use crate::view::interaction::strip::{Strip, stretch_clause};
 const TOP_MARGIN: Px = px(3);
 const BAR_HEIGHT: Px = px(19);
 const BOTTOM_MARGIN: Px = px(5);
+/// The distance from the top of the first row to that of the second.
+const ROW_PITCH: Px = px(22);
 
 /// Returns the height of a strip. Without a gutter that is wide enough, the heading gets a line.
-pub(crate) fn height(scale: &TimeScale) -> Px {
-    heading_height(scale) + TOP_MARGIN + BAR_HEIGHT + BOTTOM_MARGIN
+pub(crate) fn height(scale: &TimeScale, is_fenced: bool) -> Px {
+    let second_row = if is_fenced { ROW_PITCH } else { Px::ZERO };
+    heading_height(scale) + TOP_MARGIN + BAR_HEIGHT + second_row + BOTTOM_MARGIN
 }
 
 fn heading_height(scale: &TimeScale) -> Px {
@@ -36,13 +39,15 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
     let frame = canvas.frame;
     let bar_top = top + heading_height(&frame.scale) + TOP_MARGIN;
     let bar = Span::with_length(bar_top, BAR_HEIGHT);
+    let second_bar = Span::with_length(bar_top + ROW_PITCH, BAR_HEIGHT);
+    let all_bars = if strip.is_fenced { bar.union(second_bar) } else { bar };
     let scale = frame.scale;
-    let area = |range: TimeRange| {
+    let area = |range: TimeRange, bar: Span| {
         let x_span = Span::new(scale.x_clamped(range.from), scale.x_clamped(range.to));
         Area::from_spans(x_span, bar)
     };
     canvas.select_lane(None);
-    let space = Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, bar.end));
+    let space = Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, all_bars.end));
     canvas.placer.block(space);
     // During playback, the strip would give the ending away.
     if frame.is_in_progress {
@@ -50,20 +55,28 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
     }
 
     let class = if strip.is_pending { "strip is-pending" } else { "strip" };
-    if let Some(sentence) = strip.sole_outcome(canvas.info) {
+    if let Some(sentence) = strip.indifference() {
         let figure = Figure::new(sentence_labels(frame, &sentence, space));
         canvas.add(Depth::Bars, figure.test_id("strip").class(class));
         return None;
     }
 
     let mut figures = vec![Figure::new(heading_labels(canvas, strip, bar)).test_id("strip")];
-    for bar in bars(&strip.stretches, area) {
-        let clauses = bar.stretches.iter().map(|it| stretch_clause(it, frame.time_format));
-        let title = describe::capitalized(&Vec::from_iter(clauses).join("; "));
-        figures.push(Figure::new(bar.shapes()).title(title));
+    let row_figures = |row: &[Stretch], y_span| -> Vec<_> {
+        let bars = bars(row, |range| area(range, y_span));
+        bars.iter().map(|bar| bar.figure(frame)).collect()
+    };
+    figures.extend(row_figures(&strip.rows.actual, bar));
+    if strip.is_fenced && !strip.rows.unfenced.is_empty() {
+        let texts = texts!["Without fencing", "No fencing", "No fence"];
+        let heading =
+            frame.fit(&texts, frame.gutter(), second_bar.center(), Anchor::Start, Tone::Plain);
+        figures
+            .push(Figure::new(Vec::from_iter(heading.map(Shape::from))).test_id("strip-unfenced"));
+        figures.extend(row_figures(&strip.rows.unfenced, second_bar));
     }
     if let Some(stretch) = strip.exception().filter(|stretch| frame.is_on_axis(stretch.from)) {
-        let point = area(TimeRange::new(stretch.from, stretch.to));
+        let point = area(TimeRange::new(stretch.from, stretch.to), bar);
         let sliver = Area { x: point.x - px(3), w: px(7), ..point };
         figures.push(Figure::new(Bar::new(&stretch, sliver).shapes()).test_id("strip-exception"));
     }
@@ -73,8 +86,8 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
         draw_pointer(canvas, strip, Point::new(scale.x_clamped(at), bar.start));
     }
 
-    let covered = TimeRange::new(strip.stretches.first()?.from, strip.stretches.last()?.to);
-    Some(Area::from_spans(area(covered).x_span(), bar.inset(-TOP_MARGIN, -BOTTOM_MARGIN)))
+    let covered = TimeRange::new(strip.rows.actual.first()?.from, strip.rows.actual.last()?.to);
+    Some(area(covered, all_bars.inset(-TOP_MARGIN, -BOTTOM_MARGIN)))
 }
 
 /// Lays out a sentence that has the strip's `space` to itself, on one line or two.
@@ -195,6 +208,12 @@ impl<'a> Bar<'a> {
         self.texts.iter().find(|text| Tone::Strong.font().width(text) <= room)
     }
 
+    fn figure(&self, frame: &Frame) -> Figure {
+        let clauses = self.stretches.iter().map(|it| stretch_clause(it, frame.time_format));
+        let title = describe::capitalized(&Vec::from_iter(clauses).join("; "));
+        Figure::new(self.shapes()).title(title)
+    }
+
     fn shapes(&self) -> Vec<Shape> {
         let area = self.painted();
         let look = self.class.map(Look::of);
@@ -247,10 +266,14 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
 }
 
 impl Strip {
-    /// Names the outcome at `x`, which a narrow cell has no room for.
-    pub fn describe_at(&self, frame: &Frame, x: Px) -> Option<String> {
-        let stretch = self.stretches.iter().rfind(|it| frame.scale.x_clamped(it.from) <= x)?;
-        Some(describe::typeset(&describe::capitalized(&stretch_clause(stretch, frame.time_format))))
+    /// Names the outcome at a point in the strip's `area`, which a narrow cell has no room for.
+    pub fn describe_at(&self, frame: &Frame, area: Area, at: Point) -> Option<String> {
+        let is_second_row = self.is_fenced && at.y > area.y + ROW_PITCH;
+        let row = if is_second_row { &self.rows.unfenced } else { &self.rows.actual };
+        let prefix = if is_second_row { "without fencing, " } else { "" };
+        let stretch = row.iter().rfind(|it| frame.scale.x_clamped(it.from) <= at.x)?;
+        let clause = stretch_clause(stretch, frame.time_format);
+        Some(describe::typeset(&describe::capitalized(&format!("{prefix}{clause}"))))
     }
 }
 

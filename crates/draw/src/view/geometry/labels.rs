@@ -107,6 +107,8 @@ pub(crate) struct Owner {
     pub leader_rows: i32,
     /// The area that a label with a leader line must not leave.
     pub leader_bounds: Area,
+    /// Whether to drop the label if it or its leader line would cross anything.
+    pub is_optional: bool,
 }
 
 impl Tone {
@@ -447,6 +449,9 @@ impl Placer {
                     let leader = (gap.on_mark, gap.on_label);
                     let obstacles = 2 * self.lines_through(area).len()
                         + self.leader_obstacles(leader, owner.mark);
+                    if owner.is_optional && obstacles > 0 {
+                        continue;
+                    }
                     let cost = base_cost + obstacles * CROSSING_COST;
                     if best.is_none_or(|best| cost < best.cost) {
                         // Lines of unequal length align toward the leader, so that it touches one.
@@ -466,14 +471,25 @@ impl Placer {
     }
 
     /// Counts the labels and the marks that a leader line from `own` would pass through. Each counts
-    /// three times, because it is worse than a line across the text.
+    /// three times, because it is worse than a line across the text. An arrow counts twice.
     fn leader_obstacles(&self, (from, to): (Point, Point), own: Mark) -> usize {
         let marks = self.marks.iter().filter(|mark| **mark != own);
+        let crosses = |mark: &&Mark| match mark.outline {
+            Outline::Line { from: tail, to: head } => {
+                Area::between(from, to).intersects_line(tail, head)
+            }
+            _ => false,
+        };
+        // A sign has its own arrow next to it, and so has a tag.
+        let has_arrow = matches!(own.kind, MarkKind::Outcome | MarkKind::Request);
+        let arrow_count = if has_arrow { 0 } else { marks.clone().filter(crosses).count() };
+
         let solid = marks.filter(|mark| !matches!(mark.outline, Outline::Line { .. }));
         let areas =
             solid.map(|mark| mark.outline.bounds()).chain(self.labels.iter().map(|it| it.area));
         let reach = Area::between(from, to).grown(px(1));
-        3 * areas.filter(|area| area.overlaps(reach) && area.intersects_line(from, to)).count()
+        let struck = areas.filter(|area| area.overlaps(reach) && area.intersects_line(from, to));
+        3 * struck.count() + 2 * arrow_count
     }
 
     /// Returns whether a label in `area` is near `own`, and clearly farther from its rivals.
@@ -635,7 +651,12 @@ mod tests {
             let mut placer = placer();
             placer.add_mark(sign(50));
             placer.add_mark(sign(120));
-            let owner = Owner { mark: sign(50), leader_rows, leader_bounds: placer.bounds };
+            let owner = Owner {
+                mark: sign(50),
+                leader_rows,
+                leader_bounds: placer.bounds,
+                is_optional: false,
+            };
             placer.place(request(&["rejected"], &[(63, 54)]), Some(owner))
         };
         assert!(label(0).is_none());

@@ -21,6 +21,8 @@ pub struct Layout {
     pub max_height: Option<u32>,
     /// The magnification in percent that [`Self::max_height`] allows, once the lanes are measured.
     pub max_zoom: i32,
+    /// The pixels that it allows on each side of a client's line, beyond the usual.
+    pub lane_padding: i32,
     /// The visible time range, or `None` for the [`story_range`](crate::view::geometry::story_range::story_range).
     pub range: Option<TimeRange>,
     /// Whether to collapse long idle intervals.
@@ -130,6 +132,7 @@ impl Layout {
             has_table: false,
             max_height: None,
             max_zoom: 200,
+            lane_padding: 0,
             range: None,
             collapse: false,
             layers,

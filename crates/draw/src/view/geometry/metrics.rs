@@ -68,6 +68,10 @@ pub(crate) struct Metrics {
     pub steady: bool,
     /// Whether this is a playground on a laptop, with so few clients that their lanes may be tall.
     pub has_spare_height: bool,
+    /// The number of lanes that would have a use for more height.
+    pub thin_lane_count: i32,
+    /// See [`Layout::lane_padding`].
+    pub lane_padding: Px,
 }
 
 impl Metrics {
@@ -82,6 +86,7 @@ impl Metrics {
 
         let shows_time_of_day = content.time_format.start.is_some();
         let is_wide_lock = width >= NARROW_WIDTH && !content.is_raft;
+        let has_spare_height = layout.has_table && is_wide_lock && content.client_count <= 2;
         Self {
             scale,
             width: exact_width.max(scale.end() + RIGHT_MARGIN),
@@ -90,7 +95,13 @@ impl Metrics {
             room: content.room(),
             is_full_density: layout.density == Density::Full,
             steady: layout.steady,
-            has_spare_height: layout.has_table && is_wide_lock && content.client_count <= 2,
+            has_spare_height,
+            thin_lane_count: if has_spare_height || content.is_raft {
+                0
+            } else {
+                content.client_count
+            },
+            lane_padding: px(layout.lane_padding),
         }
     }
 }

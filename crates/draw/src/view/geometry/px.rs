@@ -298,7 +298,7 @@ impl Area {
     }
 
     /// Returns whether the segment from `a` to `b` touches the rectangle.
-    pub(crate) fn intersects_line(self, a: Point, b: Point) -> bool {
+    pub fn intersects_line(self, a: Point, b: Point) -> bool {
         self.clip_line(a, b).is_some()
     }
 

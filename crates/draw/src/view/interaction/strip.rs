@@ -1,28 +1,34 @@
-//! The *strip* below the time axis, which shows the outcome for every position of one handle.
+//! The *strip* below the time axis, which shows the outcome for every position of one handle. With
+//! fencing on, a second row shows the outcomes without it.
 //!
 //! Besides its color, each class of outcome has its own words, and its own height or outline.
 
 use std::rc::Rc;
 
-use leaseline_analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stretch, Sweep};
+use leaseline_analysis::sweep::{Edge, OutcomeClass, Parameter, Rows, RunOutcome, Stretch, Sweep};
+use leaseline_engine::report::main_causes;
 use leaseline_engine::run::Extent;
-use leaseline_engine::scenario::Fault;
-use leaseline_engine::sim::id::ProcessId;
+use leaseline_engine::scenario::{Cut, Fault};
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::kernel::MessageFault;
 use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_engine::trace::RunInfo;
 use leaseline_engine::trace::describe::{self, TimeFormat};
+use leaseline_engine::trace::history::PauseSpan;
 use leaseline_engine::{Run, Scenario};
 
 use crate::view::geometry::story_range::story_range;
 use crate::view::interaction::control::lease_countdown_start;
 use crate::view::interaction::gesture::{Precision, default_tick};
 
-/// The content of a strip. The default is an empty one, which takes the same space.
+/// The content of a strip.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Strip {
     /// The event whose time the strip varies, as a clause: "A wakes". Empty until there is a sweep.
     pub(crate) event: String,
-    pub(crate) stretches: Rc<Vec<Stretch>>,
+    pub(crate) rows: Rc<Rows>,
+    /// Whether there is room for the second row, even before it has been computed.
+    pub(crate) is_fenced: bool,
     /// The value that the strip varies.
     pub parameter: Option<Parameter>,
     /// The start and the end of the span that the value belongs to, such as a pause.
@@ -38,8 +44,13 @@ pub struct Strip {
 }
 
 impl Strip {
+    /// Creates a blank strip that takes as much room as any other of `scenario`.
+    pub fn empty(scenario: &Scenario) -> Self {
+        Self { is_fenced: scenario.is_fenced(), ..Self::default() }
+    }
+
     /// Creates the strip of a sweep, pointing at the handle's position in `scenario`.
-    pub fn new(sweep: &Sweep, stretches: Rc<Vec<Stretch>>, scenario: &Scenario, run: &Run) -> Self {
+    pub fn new(sweep: &Sweep, rows: Rc<Rows>, scenario: &Scenario, run: &Run) -> Self {
         let subject = sweep.parameter.subject(&run.plan.run_info);
         // The handle of a delay is at the end of its arrow.
         let process = subject.filter(|_| sweep.parameter.message().is_none());
@@ -47,7 +58,8 @@ impl Strip {
         let actual = RunOutcome::of(run, subject);
         Self {
             event: swept_event(sweep, run),
-            stretches,
+            rows,
+            is_fenced: sweep.scenario.is_fenced(),
             parameter: Some(sweep.parameter),
             span: sweep.span,
             pointer,
@@ -68,28 +80,30 @@ impl Strip {
     #[must_use]
     pub fn standing_alone(self) -> Self {
         let class = |stretch: &Stretch| stretch.outcome.as_ref().map(|outcome| outcome.class);
-        let mut stretches = Vec::clone(&self.stretches);
-        stretches.dedup_by(|next, kept| {
+        let merge = |next: &mut Stretch, kept: &mut Stretch| {
             let is_merged =
                 class(kept) == Some(OutcomeClass::Fine) && class(next) == Some(OutcomeClass::Late);
             if is_merged {
                 kept.to = next.to;
             }
             is_merged
-        });
-        Self { pointer: None, stretches: Rc::new(stretches), ..self }
+        };
+        let mut rows = Rows::clone(&self.rows);
+        rows.actual.dedup_by(merge);
+        rows.unfenced.dedup_by(merge);
+        Self { pointer: None, rows: Rc::new(rows), ..self }
     }
 
-    /// Computes the strip for the end of a scenario's first pause. It is empty if there is none.
-    pub fn of_first_pause(scenario: &Scenario, run: &Run) -> Self {
-        let sweep = first_pause_end(run).and_then(|parameter| sweep(scenario, run, parameter));
-        let Some(sweep) = sweep else { return Self::default() };
+    /// Computes the strip for the [`main_handle`] of a scenario. It is empty if there is none.
+    pub fn of_main_handle(scenario: &Scenario, run: &Run) -> Self {
+        let sweep = main_handle(run).and_then(|parameter| sweep(scenario, run, parameter));
+        let Some(sweep) = sweep else { return Self::empty(scenario) };
         Self::new(&sweep, Rc::new(sweep.clone().run()), scenario, run)
     }
 
     /// Returns whether a stretch starts within `distance` of an instant.
     pub fn changes_near(&self, at: Instant, distance: Duration) -> bool {
-        self.stretches.iter().any(|it| (at - distance..=at + distance).contains(&it.from))
+        self.rows.actual.iter().any(|it| (at - distance..=at + distance).contains(&it.from))
     }
 
     /// Returns the run's own outcome as a stretch of no length, if the stretch at the pointer has
@@ -98,44 +112,87 @@ impl Strip {
     pub(crate) fn exception(&self) -> Option<Stretch> {
         let at = self.pointer.filter(|_| !self.is_pending)?;
         let swept =
-            self.stretches.iter().find(|stretch| (stretch.from..stretch.to).contains(&at))?;
+            self.rows.actual.iter().find(|stretch| (stretch.from..stretch.to).contains(&at))?;
         let class = |outcome: &Option<RunOutcome>| outcome.as_ref().map(|outcome| outcome.class);
         let differs = self.actual.is_some() && class(&swept.outcome) != class(&self.actual);
         differs.then(|| Stretch { from: at, to: at, outcome: self.actual.clone() })
     }
 
-    /// Returns the sentence that replaces the bars if the handle changes nothing: "Money is lost
-    /// wherever B wakes."
-    pub(crate) fn sole_outcome(&self, info: &RunInfo) -> Option<String> {
-        let (first, rest) = self.stretches.split_first()?;
+    /// Returns the sentence that replaces the only row if the handle changes nothing.
+    pub(crate) fn indifference(&self) -> Option<String> {
+        let (first, rest) = self.rows.actual.split_first()?;
         let outcome = first.outcome.as_ref()?;
         let is_same = |other: &Stretch| other.outcome.as_ref() == Some(outcome);
-        (rest.iter().all(is_same) && self.exception().is_none()).then(|| {
-            describe::sentence(info, &format!("{} wherever {}", outcome.label, self.event))
-        })
+        let is_uniform = rest.iter().all(is_same) && self.exception().is_none();
+        (is_uniform && !self.is_fenced)
+            .then(|| format!("It makes no difference when {}.", self.event))
     }
 
     /// Describes the strip for screen readers. Returns `None` if it has nothing current to say.
     pub(crate) fn description(&self, info: &RunInfo) -> Option<String> {
-        if self.is_pending || self.stretches.is_empty() {
+        if self.is_pending || self.rows.actual.is_empty() {
             return None;
         }
-        if let Some(sentence) = self.sole_outcome(info) {
+        if let Some(sentence) = self.indifference() {
             return Some(sentence);
         }
 
         let time = info.time;
-        let clauses: Vec<_> = self.stretches.iter().map(|it| stretch_clause(it, time)).collect();
+        let clauses = |row: &[Stretch]| {
+            Vec::from_iter(row.iter().map(|it| stretch_clause(it, time))).join("; ")
+        };
         let now = self.pointer.map_or(String::new(), |at| format!(", now {}", time.instant(at)));
         let event = &self.event;
-        Some(format!("If {event} at another time{now}: {}.", clauses.join("; ")))
+        let mut text = format!("If {event} at another time{now}: {}.", clauses(&self.rows.actual));
+        if self.is_fenced {
+            text += &format!(" Without fencing: {}.", clauses(&self.rows.unfenced));
+        }
+        Some(text)
     }
 }
 
-/// Returns the end of the pause that starts first.
-pub fn first_pause_end(run: &Run) -> Option<Parameter> {
-    let info = &run.plan.run_info.pauses[usize::from(run.report.history.pauses.first()?.pause)];
-    Some(Parameter::Pause { process: info.process.index(), index: info.index, edge: Edge::End })
+/// Returns the handle that a strip follows unless the user holds another: that of the fault which
+/// the headline blames, or of what held up the write that it names, or else of the first pause.
+pub fn main_handle(run: &Run) -> Option<Parameter> {
+    let report = &run.report;
+    let mut causes = main_causes(&report.causes).into_iter().chain(&report.causes);
+    causes
+        .find_map(|cause| handle_of(run, &cause.records))
+        .or_else(|| holdup_of_main_write(run))
+        .or_else(|| Some(pause_end(run, report.history.pauses.first()?)))
+}
+
+/// Returns the handle of the pause, fault or delay that starts with one of `records`.
+fn handle_of(run: &Run, records: &[RecordId]) -> Option<Parameter> {
+    let history = &run.report.history;
+    if let Some(pause) = history.pauses.iter().rfind(|it| records.contains(&it.start_record)) {
+        return Some(pause_end(run, pause));
+    }
+    if let Some(span) = history.faults.iter().find(|it| records.contains(&it.start_record)) {
+        let fault = run.plan.run_info.faults.get(usize::from(span.fault))?;
+        let edge = if fault.duration.is_some() { Edge::End } else { Edge::Both };
+        return Some(Parameter::Fault { index: fault.index, edge });
+    }
+
+    let name = history.message(*records.first()?)?.name;
+    let mut faults = run.plan.run_info.message_faults.iter();
+    let is_delayed =
+        faults.any(|it| it.message == name && matches!(it.fault, MessageFault::Delay(_)));
+    is_delayed.then(|| Parameter::delay(name))
+}
+
+/// Returns the delay of the headline's write, or else the longest pause of its client before it.
+fn holdup_of_main_write(run: &Run) -> Option<Parameter> {
+    let history = &run.report.history;
+    let write = history.operation(run.report.focus.main?)?;
+    let earlier = history.pauses_of(write.client).filter(|it| it.start_record < write.record);
+    let longest = earlier.max_by_key(|pause| pause.range.duration());
+    handle_of(run, write.sent_record.as_slice()).or(longest.map(|pause| pause_end(run, pause)))
+}
+
+fn pause_end(run: &Run, pause: &PauseSpan) -> Parameter {
+    let info = &run.plan.run_info.pauses[usize::from(pause.pause)];
+    Parameter::Pause { process: info.process.index(), index: info.index, edge: Edge::End }
 }
 
 /// Returns the sweep of a parameter over the run's time axis, or `None` if the run does not show
@@ -188,9 +245,10 @@ fn swept_event(sweep: &Sweep, run: &Run) -> String {
         let mut pauses = info.pauses.iter();
         pauses.any(|it| it.process.index() == process && it.index == index && it.label.is_some())
     };
+    let verb = |edge| if edge == Edge::End { "ends" } else { "starts" };
     match sweep.parameter {
         Parameter::Pause { process, index, edge } if is_stand_in(process, index) => {
-            if edge == Edge::End { "the fault ends" } else { "the fault starts" }.to_owned()
+            format!("{}'s fault {}", name(process), verb(edge))
         }
         Parameter::Pause { process, edge: Edge::End, .. } => format!("{} wakes", name(process)),
         Parameter::Pause { process, edge: Edge::Start, .. } => format!("{} pauses", name(process)),
@@ -201,8 +259,15 @@ fn swept_event(sweep: &Sweep, run: &Run) -> String {
             }
             (Some(Fault::Crash { process, .. }), _) => format!("{process} crashes"),
             (Some(Fault::Shutdown { process, .. }), _) => format!("{process} stops"),
-            (_, Edge::End) => "the fault ends".to_owned(),
-            _ => "the fault starts".to_owned(),
+            (Some(Fault::ForgetFence { resource, .. }), _) => format!("{resource} restarts"),
+            (Some(Fault::Partition { cut, .. }), _) => {
+                let (Cut::Between([end, _]) | Cut::OneWay { from: end, .. } | Cut::All(end)) = cut;
+                format!("{end}'s partition {}", verb(edge))
+            }
+            (Some(Fault::Slow { between: [end, _], .. }), _) => {
+                format!("{end}'s slowdown {}", verb(edge))
+            }
+            _ => format!("the lock's fault {}", verb(edge)),
         },
         Parameter::Delay { .. } => match sweep.parameter.message().filter(|it| !it.reply) {
             Some(it) => {
@@ -233,9 +298,9 @@ mod tests {
         let document = Document::parse(gallery_entry("leader-paused").unwrap().json).unwrap();
         let scenario = &document.scenario;
         let run = &scenario.run().unwrap();
-        assert_eq!(Strip::of_first_pause(scenario, run).exception(), None);
+        assert_eq!(Strip::of_main_handle(scenario, run).exception(), None);
 
-        let Some(Parameter::Pause { process, index, .. }) = first_pause_end(run) else { panic!() };
+        let Some(Parameter::Pause { process, index, .. }) = main_handle(run) else { panic!() };
         let start = Parameter::Pause { process, index, edge: Edge::Start };
         let sweep = sweep(scenario, run, start).unwrap();
         let strip = Strip::new(&sweep, Rc::new(sweep.clone().run()), scenario, run);

@@ -144,8 +144,11 @@ fn texts(canvas: &Canvas<'_>, group: &[Fault<'_>], process: ProcessId) -> Vec<St
         return canvas.free_text(label);
     }
     // The box is on the same side of a client's line for every link, so only its label can tell.
-    if let Some(SlowLink { link, one_way }) = fault.slow_link {
-        let [from, to] = [link.from, link.to].map(|end| describe::process(info, end));
+    if let Some(SlowLink { link, is_to_all_servers, one_way }) = fault.slow_link {
+        let [from, to] = [link.from, link.to].map(|end| match info.role(end) {
+            Role::Service if is_to_all_servers => "all servers",
+            _ => describe::process(info, end),
+        });
         let name = match process {
             _ if process == link.from => format!("slow link to {to}"),
             _ if process == link.to => format!("slow link to {from}"),

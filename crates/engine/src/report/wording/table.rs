@@ -177,9 +177,9 @@ impl Row {
             Ground::Unchecked => format!("{} checks nothing", run_info.name(self.resource)),
             Ground::Fence { token, highest, origin } => {
                 let restart =
-                    if origin == FenceOrigin::Restart { " (fence forgotten)" } else { "" };
+                    if origin == FenceOrigin::Restart { " (after a restart)" } else { "" };
                 format!(
-                    "{noun} {token} {} {highest}{restart}",
+                    "{noun} {token} {} fence {highest}{restart}",
                     if token < highest { '<' } else { '≥' }
                 )
             }

@@ -46,13 +46,15 @@ impl Compiler<'_> {
                 self.add_timed_fault(index, setup, describe_cut(cut));
             }
             Fault::Slow { between: [a, b], one_way, at, duration, .. } => {
-                let kind = FaultKind::Slow(self.bidirectional_links(a, b), *one_way);
+                let hops = self.bidirectional_links(a, b);
+                let is_to_all_servers = hops.len() > 2;
+                let kind = FaultKind::Slow(hops, *one_way);
                 let setup = FaultSetup { at: *at, duration: *duration, kind };
                 let latency = format!("{} one way", short_duration(*one_way));
                 let description = format!("slow link between {a} and {b}, {latency}");
                 let link = Hop { from: self.process_id(a), to: self.process_id(b) };
                 self.add_timed_fault(index, setup, description).slow_link =
-                    Some(SlowLink { link, one_way: *one_way });
+                    Some(SlowLink { link, is_to_all_servers, one_way: *one_way });
             }
             Fault::Crash { process, restart_after, at, .. } => {
                 let kind = FaultKind::Crash(self.process_id(process), *restart_after);

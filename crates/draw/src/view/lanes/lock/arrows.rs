@@ -158,13 +158,6 @@ fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExc
                     let kind = describe::request(request.name.kind);
                     texts!["{kind}s, then {count} more", "+{count}"]
                 }
-                (None, None)
-                    if canvas.is_quiet()
-                        && request.name.kind == RequestKind::Write
-                        && !is_lost(request) =>
-                {
-                    Vec::new()
-                }
                 (None, None) => link.texts(canvas, exchange, style),
             },
             tag: tag_text(canvas, request),
@@ -200,9 +193,10 @@ fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExc
             let is_harmful_sum = style.is_harmful() && op.is_some_and(|op| op.addition.is_some());
             let priority = match band.or(sequel) {
                 Some(_) => Priority::Fault,
-                None if is_main_read => Priority::Fault,
+                None if is_main_read && !canvas.is_quiet() => Priority::Fault,
                 None if is_harmful_sum || is_lost(request) => Priority::Outcome,
-                None => Priority::State,
+                None if request.name.kind == RequestKind::Write => Priority::State,
+                None => Priority::Event,
             };
             // Before its arrow, the label of a band would lie on the previous band.
             let site = if sequel.is_some() { Site::After } else { Site::Beside };

@@ -175,7 +175,10 @@ fn draw_lease(
     let holder_label = frame.fit(on_bar, room, bar.center(), Anchor::Start, Tone::Plain);
 
     let tone = Tone::Holder(appearance.hue);
-    if ending == Some(RELEASED) && ending_label.is_none() {
+    let previous = canvas.history.grants.iter().rfind(|earlier| earlier.at < grant.at);
+    let is_repeat =
+        previous.is_some_and(|it| it.client == grant.client && it.end_cause() == grant.end_cause());
+    if ending == Some(RELEASED) && ending_label.is_none() && !is_repeat {
         let end = Area { x: area.right(), w: Px::ZERO, ..area };
         let mark = canvas.add_mark(MarkKind::Event, Outline::Box(end));
         canvas.label_mark(

@@ -1,7 +1,7 @@
 //! The lanes of a lock scenario: who holds the lock, what each program does, and what reaches
 //! the data.
 //!
-//! The lock comes first. The clients follow, with the resources in the middle, so
+//! The lock comes first. The clients follow in their order, with the resources in the middle, so
 //! that the arrows of two clients never cross.
 
 mod arrows;
@@ -94,24 +94,19 @@ impl Tracks {
             Room::Limited => Sizes::LIMITED,
             Room::Tight => Sizes::TIGHT,
         };
+        let sizes = sizes.padded(metrics.lane_padding);
 
         let bar = Span::with_length(metrics.origin + TOP_MARGIN, sizes.bar);
         let lane = Span::new(metrics.origin, bar.end + nodes::height(run));
         let lock = is_shown(&info.service()).then_some(LockTrack { lane, bar });
         let mut end = lock.map_or(metrics.origin, |lock| lock.lane.end);
 
-        let mut upper_clients = Vec::new();
-        let mut lower_clients = Vec::new();
-        for (position, client) in info.clients().filter(is_shown).enumerate() {
-            // From the third on, clients alternate sides, so that adding one moves no other across.
-            let is_upper = position == 0 || (position > 2 && position % 2 == 1);
-            if is_upper {
-                upper_clients.push(client);
-            } else {
-                lower_clients.push(client);
-            }
-        }
-        let upper_count = upper_clients.len();
+        let mut upper_clients: Vec<_> = info.clients().filter(is_shown).collect();
+        let upper_count = match upper_clients.len() {
+            1 => 1,
+            count => count / 2,
+        };
+        let lower_clients = upper_clients.split_off(upper_count);
         let mut programs = Vec::new();
         for (&client, number) in upper_clients.iter().zip(1..) {
             let line = end + sizes.above_upper;
@@ -159,6 +154,16 @@ impl Sizes {
         toward_client: px(12),
         below_lower: px(12),
     };
+
+    fn padded(self, padding: Px) -> Self {
+        Self {
+            bar: self.bar,
+            above_upper: self.above_upper + padding,
+            toward_resources: self.toward_resources + padding,
+            toward_client: self.toward_client + padding,
+            below_lower: self.below_lower + padding,
+        }
+    }
 
     /// Returns the space on the side of a client's line that faces the resources.
     const fn toward(self, is_innermost: bool) -> Px {

@@ -69,7 +69,8 @@ pub(super) fn draw(
         if run.report.overlaps.first() == Some(overlap) {
             let beside = |texts, x, anchor| {
                 let placements = column(area, x, anchor).filter(is_clear).collect();
-                let request = LabelRequest::new(texts, Tone::Plain, placements, frame.plot());
+                let between_lines = Area::from_spans(frame.plot().x_span(), lines);
+                let request = LabelRequest::new(texts, Tone::Plain, placements, between_lines);
                 Fallback { request: request.uncrossed(), mark: None }
             };
             let before = texts![
@@ -84,10 +85,20 @@ pub(super) fn draw(
             ];
             fallbacks.push(beside(before, area.x - size::GAP_L, Anchor::End));
             fallbacks.push(beside(after, area.right() + size::GAP_L, Anchor::Start));
+            fallbacks.push(below(frame, area, who));
             fallbacks.push(callout(frame, area, who));
         }
         canvas.queue_remark(Remark::Overlap, inside, fallbacks);
     }
+}
+
+/// Returns a label that points up at the band from below its last client's line.
+fn below(frame: &Frame, band: Area, who: &str) -> Fallback {
+    let texts = texts!["↑ {who} think they hold the lock", "↑ {who} think they\nhold the lock"];
+    let corner = Point::new(band.right(), band.bottom());
+    let placements = vec![Placement::near(corner, -7, 19, Anchor::Start)];
+    let request = LabelRequest::new(texts, Tone::Plain, placements, frame.plot());
+    Fallback { request: request.uncrossed(), mark: None }
 }
 
 /// Returns a label that may stand anywhere, with a line that leads into the band.

@@ -202,7 +202,8 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
     // The phases that have yet to get a label, in the order in which they may get it.
     let mut unlabeled = vec![Phase::Waiting, Phase::Working];
     for &Stretch { phase, range } in stretches {
-        let Some(area) = canvas.reserve(range, Span::around(track.line, px(2))) else { continue };
+        // The outline of a label's letters would cut into a line that is any closer.
+        let Some(area) = canvas.reserve(range, Span::around(track.line, px(4))) else { continue };
         let class = match phase {
             Phase::Waiting if area.w < size::GAP_XL => continue,
             Phase::Waiting => "m waiting",
@@ -227,7 +228,7 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
             continue;
         };
         unlabeled.retain(|other| *other != phase);
-        let site = Site::Below(area.grown(px(3)));
+        let site = Site::Below(area.grown(px(1)));
         let request = canvas.label_request(Priority::Remark, site, Tone::Faint, texts);
         let remark = if phase == Phase::Waiting { Remark::Waiting } else { Remark::Working };
         canvas.queue_remark(remark, request, Vec::new());

@@ -34,15 +34,19 @@ impl<'a> Omissions<'a> {
         let count = self.rejections().len() + missing.map(|it| it.numbers.len()).sum::<usize>();
         let is_money =
             self.run.plan.run_info.numeric(self.resource).is_some_and(|it| it.is_money());
+        let fate = match self.rejections().len() {
+            rejected if rejected == count => "rejected",
+            _ => "not done",
+        };
         match count {
             0 => Vec::new(),
             1 if let Some(amount) = self.rejections().first().and_then(|op| self.amount(op))
                 && is_money =>
             {
-                texts!["{in_full}", "{amount} missing", "1 missing"]
+                texts!["{in_full}", "{amount} {fate}", "1 {fate}"]
             }
-            1 => texts!["{in_full}", "1 write missing", "1 missing"],
-            _ => texts!["{in_full}", "{count} writes missing", "{count} missing"],
+            1 => texts!["{in_full}", "1 write {fate}", "1 {fate}"],
+            _ => texts!["{in_full}", "{count} writes {fate}", "{count} {fate}"],
         }
     }
 

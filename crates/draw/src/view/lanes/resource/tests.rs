@@ -70,11 +70,11 @@ fn summary_explains_the_balance() {
 }
 
 #[test]
-fn a_narrow_cell_says_how_much_is_missing() {
+fn a_narrow_cell_says_how_much_was_rejected() {
     let run = bank_run("token", "16s", "");
     let resource = run.report.history.writes[0].resource;
     let omissions = Omissions { run: &run, resource, now: run.report.history.end };
-    assert_eq!(omissions.notes()[..2], ["A’s $50 was rejected", "$50 missing"]);
+    assert_eq!(omissions.notes()[..2], ["A’s $50 was rejected", "$50 rejected"]);
 }
 
 #[test]
