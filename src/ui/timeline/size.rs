@@ -41,7 +41,8 @@ pub(super) fn use_drawing_height(node: &NodeRef) -> Option<u32> {
     let node = node.clone();
     let available = move || {
         let top = |element: Element| element.get_bounding_client_rect().top();
-        let above = top(node.cast()?) - top(web::find(":root")?);
+        // During the first render, the placeholder is still above the app.
+        let above = top(node.cast()?) - top(web::find("#app")?);
         Some((web::window_height()? - above - BOTTOM_PX) as u32)
     };
     let measure = Callback::from(move |()| setter.set(available()));

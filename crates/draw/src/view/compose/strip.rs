@@ -55,12 +55,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
     }
 
     let class = if strip.is_pending { "strip is-pending" } else { "strip" };
-    if let Some(sentence) = strip.indifference() {
-        let figure = Figure::new(sentence_labels(frame, &sentence, space));
-        canvas.add(Depth::Bars, figure.test_id("strip").class(class));
-        return None;
-    }
-
     let mut figures = vec![Figure::new(heading_labels(canvas, strip, bar)).test_id("strip")];
     let row_figures = |row: &[Stretch], y_span| -> Vec<_> {
         let bars = bars(row, |range| area(range, y_span));
@@ -88,24 +82,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
 
     let covered = TimeRange::new(strip.rows.actual.first()?.from, strip.rows.actual.last()?.to);
     Some(area(covered, all_bars.inset(-TOP_MARGIN, -BOTTOM_MARGIN)))
-}
-
-/// Lays out a sentence that has the strip's `space` to itself, on one line or two.
-fn sentence_labels(frame: &Frame, sentence: &str, space: Area) -> Vec<Shape> {
-    let x = frame.margin();
-    let width = frame.size.x - x * 2;
-    let baseline = space.middle().y + CENTER_TO_BASELINE;
-    let line = |text: &str, baseline| {
-        Label::truncated(text, Point::new(x, baseline), Tone::Plain, width).into()
-    };
-    let sentence = describe::typeset(sentence);
-    match &Tone::Plain.font().wrap(&sentence, width)[..] {
-        [first, rest @ ..] if !rest.is_empty() => vec![
-            line(first, baseline - LINE_HEIGHT.half()),
-            line(&rest.join(" "), baseline + LINE_HEIGHT.half()),
-        ],
-        _ => vec![line(&sentence, baseline)],
-    }
 }
 
 /// Returns the heading, in the gutter if there is one and otherwise above the bar.

@@ -118,23 +118,10 @@ impl Strip {
         differs.then(|| Stretch { from: at, to: at, outcome: self.actual.clone() })
     }
 
-    /// Returns the sentence that replaces the only row if the handle changes nothing.
-    pub(crate) fn indifference(&self) -> Option<String> {
-        let (first, rest) = self.rows.actual.split_first()?;
-        let outcome = first.outcome.as_ref()?;
-        let is_same = |other: &Stretch| other.outcome.as_ref() == Some(outcome);
-        let is_uniform = rest.iter().all(is_same) && self.exception().is_none();
-        (is_uniform && !self.is_fenced)
-            .then(|| format!("It makes no difference when {}.", self.event))
-    }
-
     /// Describes the strip for screen readers. Returns `None` if it has nothing current to say.
     pub(crate) fn description(&self, info: &RunInfo) -> Option<String> {
         if self.is_pending || self.rows.actual.is_empty() {
             return None;
-        }
-        if let Some(sentence) = self.indifference() {
-            return Some(sentence);
         }
 
         let time = info.time;
