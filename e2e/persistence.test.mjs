@@ -55,7 +55,13 @@ for (const [name, options] of Object.entries({ "the home page": {}, "a gallery U
     await freeze(page);
     await edit(page, "3", "4");
     assert.equal(await lengthAfterReload(page), "4");
-    assert.equal(await page.evaluate(() => sessionStorage.length), 0, "the log is cleaned up");
+    assert.equal(
+      await page.evaluate(
+        () => Object.keys(sessionStorage).filter((key) => key.includes("entry")).length,
+      ),
+      0,
+      "the log is cleaned up",
+    );
   });
 }
 

@@ -2,6 +2,7 @@
 
 use crate::app::direction::Direction;
 use crate::app::document::draft::Draft;
+use crate::app::document::series::KeyPress;
 use crate::app::edit::Edit;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tool::Tool;
@@ -35,6 +36,10 @@ pub(crate) enum Command {
     OpenText,
     /// Checks the edited text for errors without running it.
     CheckText(String),
+    /// Makes the edited text the current scenario.
+    RunText,
+    /// Replaces the edited text with that of the current scenario.
+    DiscardText,
     /// Closes the text editor.
     CloseText,
     /// Opens a new scenario.
@@ -65,6 +70,8 @@ pub(crate) enum Command {
     Preview(Edit),
     /// Like `Preview`, for a pointer drag. Nothing is saved until the drag ends.
     Drag(Edit),
+    /// Like `Preview`, for a key that moves a handle. The opposite key takes it back.
+    Nudge(Edit, KeyPress),
     /// Ends a gesture and keeps its last preview, as one undo step.
     Commit,
     /// Ends a gesture and discards its previews.

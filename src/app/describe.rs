@@ -99,6 +99,7 @@ pub(crate) fn problem(path: &str, message: &str) -> String {
     match last.split('[').next().unwrap_or_default() {
         "" => capitalized(message),
         "steps" if path.contains("clock.") => format!("Clock jump: {message}"),
+        "offset" => format!("Clock offset: {message}"),
         "if" => format!("The write’s condition {message}"),
         "ttl" => format!("TTL: {message}"),
         key => format!("{}: {message}", capitalized(&key.replace('_', " "))),

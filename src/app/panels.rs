@@ -1,7 +1,6 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::document::source::SourceText;
-use crate::app::document::version::Version;
 use crate::app::edit::fencing::Refusal;
 use crate::app::edit::tab::Tab;
 use crate::app::edit::{Edit, Path, ValueEdit};
@@ -30,20 +29,8 @@ pub(crate) struct Panels {
     pub(super) typed_form: Option<TypedForm>,
     /// The contents of the text editor while it is open.
     pub text: Option<SourceText>,
-    /// The name of the file whose source the text editor holds.
-    pub text_file_name: Option<String>,
     /// The names and links to grade. They are never saved.
     pub submissions: Rc<str>,
-    /// Unapplied text, which comes back when the editor is reopened.
-    stashed_text: Option<StashedText>,
-}
-
-/// The contents of the text editor when it was last closed.
-#[derive(Clone, Debug)]
-struct StashedText {
-    text: SourceText,
-    /// The version that was open at the time.
-    base: Version,
 }
 
 /// The text of the design form, which is valid for as long as the document holds `scenario`.
@@ -87,24 +74,6 @@ impl Panels {
         self.notice = None;
         self.field_error = None;
         self.fencing_refusal = None;
-    }
-
-    /// Opens the text editor, restoring any unapplied changes to the same version.
-    pub(super) fn open_text(&mut self, version: &Version) {
-        self.text_file_name.clone_from(&version.source.figure_name);
-        self.text = Some(match self.stashed_text.take() {
-            Some(StashedText { text, base }) if base == *version => text,
-            // An exercise uses the compact form, which is also how edits are copied to its text.
-            _ if version.source.document.lesson.is_some() => {
-                SourceText::new(&version.compact_text())
-            }
-            _ => SourceText::new(&version.text()),
-        });
-    }
-
-    pub(super) fn close_text(&mut self, version: &Version) {
-        self.stashed_text =
-            self.text.take().map(|text| StashedText { text, base: version.clone() });
     }
 }
 

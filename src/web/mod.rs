@@ -5,9 +5,9 @@
 
 mod dom;
 mod panic;
-pub(crate) mod saved;
 pub(crate) mod session;
 mod standalone;
+pub(crate) mod storage;
 pub(crate) mod url;
 
 pub(crate) use dom::{

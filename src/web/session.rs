@@ -9,18 +9,23 @@
 //!
 //! Both storage writes are synchronous, so saving never depends on a timer or an unload event.
 
+use crate::app::command::Command;
 use crate::app::document::draft::Draft;
+use crate::app::document::id::DocumentId;
 use crate::app::lesson::course_progress::CourseProgress;
 use crate::app::share::options::FigureChoices;
-use crate::app::state::{App, Navigation, WorkChange};
-use crate::web::{is_standalone, ok_or_log, saved, url};
+use crate::app::state::saved::Storage as _;
+use crate::app::state::{App, Navigation};
+use crate::web::storage::SAVED_WORK;
+use crate::web::storage::WebStorage::{Local, Session};
+use crate::web::{is_standalone, url};
 use gloo_timers::callback::Timeout;
+use js_sys::Date;
 use leaseline_draw::Shared;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsValue;
-use web_sys::{Storage, window};
+use web_sys::window;
 
 /// The `localStorage` key of the latest draft. `index.html` also reads it.
 const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
@@ -60,7 +65,7 @@ enum UrlChange {
 }
 
 thread_local! {
-    /// Whether the browser refused to store the latest draft.
+    /// Whether the browser refused to store the user's document.
     static IS_UNSAVED: Cell<bool> = const { Cell::new(false) };
     /// The change that the next `flush` writes.
     static PENDING_UPDATE: RefCell<Option<PendingUpdate>> = const { RefCell::new(None) };
@@ -74,13 +79,14 @@ thread_local! {
 
 /// Restores the state for this page load.
 pub(crate) fn open() -> Shared<App> {
+    DocumentId::start_at(random_number());
     let route = url::parse();
     let latest_key = if route.needs_document() { PLAYGROUND_KEY } else { LATEST_DRAFT_KEY };
-    let latest = read(local_storage(), &own_key(latest_key));
+    let latest = Local.read(&own_key(latest_key));
     let mut app = App::from_page_load(&route, entry_draft().as_ref(), latest.as_ref());
-    app.last_playground = read(local_storage(), &own_key(PLAYGROUND_KEY));
+    app.last_playground = Local.read(&own_key(PLAYGROUND_KEY));
     if app.document.version().source.document.figure.is_none() {
-        app.panels.layout.share.figure = read(local_storage(), FIGURE_KEY).unwrap_or_default();
+        app.panels.layout.share.figure = Local.read(FIGURE_KEY).unwrap_or_default();
     }
     app.course.merge(stored_progress());
     if let Some(value) = super::previewed_value() {
@@ -91,7 +97,8 @@ pub(crate) fn open() -> Shared<App> {
 
     // Merely opening a page does not overwrite the latest draft or rewrite an accurate URL.
     if !app.settings.is_embedded() {
-        let has_logged_draft = read::<Draft>(session_storage(), &entry_key()).is_some();
+        IS_UNSAVED.set(app.document.is_edited() && SAVED_WORK.is_at_risk(&app, Date::now()));
+        let has_logged_draft = Session.read::<Draft>(&entry_key()).is_some();
         let is_url_stale = app.document.is_edited() || has_logged_draft;
         let url_change = if is_url_stale { UrlChange::Update } else { UrlChange::Keep };
         write_entry(&app, Navigation::Replace, url_change);
@@ -101,7 +108,8 @@ pub(crate) fn open() -> Shared<App> {
 
 /// Returns the draft of the current history entry.
 pub(crate) fn entry_draft() -> Option<Draft> {
-    read(session_storage(), &entry_key())
+    Session
+        .read(&entry_key())
         .or_else(|| Some(entry()?.draft))
         // Earlier releases stored the bare draft.
         .or_else(|| serde_json::from_str(&history_state()?).ok())
@@ -118,10 +126,10 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     }
 
     let draft = app.draft();
-    let is_stored = write(local_storage(), &own_key(LATEST_DRAFT_KEY), &draft);
-    IS_UNSAVED.set(!is_stored);
+    Local.write(&own_key(LATEST_DRAFT_KEY), &draft);
+    IS_UNSAVED.set(SAVED_WORK.is_at_risk(app, Date::now()));
     if let Some(playground) = app.playground_draft() {
-        write(local_storage(), &own_key(PLAYGROUND_KEY), &playground);
+        Local.write(&own_key(PLAYGROUND_KEY), &playground);
     }
 
     // If the current entry has no draft, the browser has just created it for a link pasted into
@@ -137,17 +145,17 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     update_current_entry(app, &draft);
 }
 
-/// Puts a scenario that the user has made into the list under Open. Call it after [`save`].
-pub(crate) fn save_work(change: WorkChange) {
-    if !IS_CLOSED.get() && !saved::store(change) {
-        IS_UNSAVED.set(true);
+/// Updates the list under Open. Call it before [`save`], because the document may get a new id.
+pub(crate) fn save_work(before: &App, command: &Command, after: &mut App) {
+    if !IS_CLOSED.get() {
+        SAVED_WORK.record(before, command, after, Date::now());
     }
 }
 
 /// Logs `draft`, and writes it to the current history entry as soon as the throttle allows.
 fn update_current_entry(app: &Shared<App>, draft: &Draft) {
     let key = entry_key();
-    let is_logged = write(session_storage(), &key, draft);
+    let is_logged = Session.write(&key, draft);
     PENDING_UPDATE.set(Some(PendingUpdate { key, app: app.clone() }));
 
     // The update can wait only if it is safe in the log and its entry already has a key.
@@ -164,7 +172,7 @@ pub(crate) fn save_progress(app: &App) {
     if !app.settings.is_embedded() {
         let mut progress = app.course.clone();
         progress.merge(stored_progress());
-        write(local_storage(), PROGRESS_KEY, &progress);
+        Local.write(PROGRESS_KEY, &progress);
     }
 }
 
@@ -175,11 +183,11 @@ pub(crate) fn is_unsaved() -> bool {
 
 /// Stores the figure's options in Share, if the browser allows it.
 pub(crate) fn save_figure_choices(choices: &FigureChoices) {
-    write(local_storage(), FIGURE_KEY, choices);
+    Local.write(FIGURE_KEY, choices);
 }
 
 fn stored_progress() -> CourseProgress {
-    read(local_storage(), PROGRESS_KEY).unwrap_or_default()
+    Local.read(PROGRESS_KEY).unwrap_or_default()
 }
 
 /// Stops saving after a panic, and returns the last saved state.
@@ -192,8 +200,8 @@ pub(super) fn close() -> Option<Shared<App>> {
     if app.document.is_previewing() && !app.settings.is_embedded() {
         PENDING_UPDATE.set(None);
         let draft = app.committed_draft();
-        write(local_storage(), &own_key(LATEST_DRAFT_KEY), &draft);
-        write(session_storage(), &entry_key(), &draft);
+        Local.write(&own_key(LATEST_DRAFT_KEY), &draft);
+        Session.write(&entry_key(), &draft);
     }
     Some(app)
 }
@@ -227,7 +235,7 @@ fn write_entry(app: &App, navigation: Navigation, url_change: UrlChange) -> bool
     let old_key = entry_key();
     let key = match entry() {
         Some(entry) if navigation == Navigation::Replace => entry.key,
-        _ => random_entry_key(),
+        _ => format!("leaseline.entry.{}", random_number()),
     };
     let Ok(json) = serde_json::to_string(&Entry { key, draft: app.draft() }) else {
         return false;
@@ -247,20 +255,16 @@ fn write_entry(app: &App, navigation: Navigation, url_change: UrlChange) -> bool
     let is_written = history_state() == Some(json);
 
     // The entry is now up to date, so its draft in the log is no longer needed.
-    if is_written
-        && navigation == Navigation::Replace
-        && let Some(log) = session_storage()
-    {
-        ok_or_log("remove a saved draft", log.remove_item(&old_key));
+    if is_written && navigation == Navigation::Replace {
+        Session.remove(&old_key);
     }
     is_written
 }
 
-/// Returns a log key that no other history entry has.
-fn random_entry_key() -> String {
-    /// The number of possible keys. An `f64` holds every integer up to this one exactly.
-    const KEY_COUNT: f64 = 1e15;
-    format!("leaseline.entry.{}", (js_sys::Math::random() * KEY_COUNT) as u64)
+/// Returns a number that no other history entry or page load has.
+fn random_number() -> u64 {
+    // An `f64` holds every integer up to this limit exactly.
+    (js_sys::Math::random() * 1e15) as u64
 }
 
 /// Returns the JSON in the current history entry, unless it has none or a sandbox hides it.
@@ -282,26 +286,4 @@ fn entry_key() -> String {
 /// Returns this page's key for a draft. Single files can share an origin, so each has its own.
 fn own_key(key: &str) -> String {
     if is_standalone() { format!("{key} {}", url::base_url()) } else { key.to_owned() }
-}
-
-/// Returns `localStorage`, or `None` if the browser denies access to it.
-pub(super) fn local_storage() -> Option<Storage> {
-    window()?.local_storage().ok()?
-}
-
-/// Returns `sessionStorage`, or `None` if the browser denies access to it.
-fn session_storage() -> Option<Storage> {
-    window()?.session_storage().ok()?
-}
-
-/// Reads a JSON value. A value that does not parse, perhaps from another release, counts as absent.
-pub(super) fn read<T: DeserializeOwned>(storage: Option<Storage>, key: &str) -> Option<T> {
-    let json = storage?.get_item(key).ok().flatten()?;
-    serde_json::from_str(&json).ok()
-}
-
-/// Stores a value as JSON. Returns `false` if the storage is unavailable or full.
-pub(super) fn write(storage: Option<Storage>, key: &str, value: &impl Serialize) -> bool {
-    let Some(storage) = storage else { return false };
-    serde_json::to_string(value).is_ok_and(|json| storage.set_item(key, &json).is_ok())
 }

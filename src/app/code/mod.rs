@@ -39,9 +39,24 @@ impl Tab {
         match self {
             Self::Process(_) => {
                 add_except(own, &["name", "starts", "clock", "lease", "steps", "pauses"]);
-                add_except(&own["clock"], &["rate_ppm", "steps"]);
                 add_except(
-                    &own["lease"],
+                    &own["clock"],
+                    if self.client(scenario).is_some() && scenario.group.is_none() {
+                        &["rate_ppm", "offset", "steps"]
+                    } else {
+                        &["rate_ppm", "steps"]
+                    },
+                );
+                // The switches set these values.
+                let mut lease = own["lease"].as_object().cloned().unwrap_or_default();
+                lease.retain(|key, value| match key.as_str() {
+                    "loss_detection" => value != "reply" && value != "deadline",
+                    "grace_period" | "stop_delay" => value != "0s",
+                    "on_rejection" => value != "loss",
+                    _ => true,
+                });
+                add_except(
+                    &lease.into(),
                     &[
                         "renew_every",
                         "request_timeout",
@@ -49,6 +64,7 @@ impl Tab {
                         "safety_margin",
                         "retry_every",
                         "deadline_clock",
+                        "counted_from",
                         "in_flight",
                     ],
                 );

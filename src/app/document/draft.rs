@@ -4,6 +4,7 @@
 //! in its storage. A draft names the original document, and holds the edited scenario next to it,
 //! so that "Reset" still works after a reload.
 
+use crate::app::document::DocumentId;
 use crate::app::document::version::Version;
 use leaseline_engine::scenario::{self, Document, Errors, Scenario};
 use serde::{Deserialize, Serialize};
@@ -18,6 +19,9 @@ use std::rc::Rc;
 pub(crate) struct Draft {
     #[serde(rename = "draft")]
     format_version: u32,
+    /// The document's id, unless a lesson is open.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(in crate::app) id: Option<DocumentId>,
     /// The name of the gallery scenario, if the playground is open.
     #[serde(rename = "of")]
     gallery: Option<String>,
@@ -77,6 +81,7 @@ impl Draft {
         let is_lesson = step.is_some();
         Self {
             format_version: 1,
+            id: (!is_lesson).then_some(version.id),
             gallery: if is_lesson { None } else { source.name.clone() },
             lesson: if is_lesson { source.lesson_name().map(str::to_owned) } else { None },
             base: source.name.is_none().then(|| source.document.value.clone()),
@@ -113,7 +118,8 @@ impl Draft {
         } else {
             Version::from_file(base_document()?, self.figure_name.clone()).map_err(message)?
         };
-        Version::new(base.source, self.variant.clone()).map_err(message)
+        let version = Version::new(base.source, self.variant.clone()).map_err(message)?;
+        Ok(Version { id: self.id.unwrap_or(version.id), ..version })
     }
 
     /// Returns `original` with the saved edits, if there are any.

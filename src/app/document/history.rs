@@ -39,9 +39,9 @@ impl<T> History<T> {
         Self::exchange(&mut self.redo, &mut self.undo, current)
     }
 
-    /// Returns the state before the latest change.
-    pub(crate) fn previous(&self) -> Option<&T> {
-        self.undo.last()
+    /// Returns every state that can be undone or redone.
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.undo.iter_mut().chain(&mut self.redo)
     }
 
     /// Returns the earlier states, newest first.

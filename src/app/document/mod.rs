@@ -5,6 +5,8 @@
 
 pub(crate) mod draft;
 pub(super) mod history;
+pub(crate) mod id;
+pub(crate) mod series;
 pub(crate) mod source;
 mod systems;
 pub(crate) mod version;
@@ -12,12 +14,15 @@ mod worst_case;
 
 use crate::app::document::history::History;
 use crate::app::document::version::Version;
+use crate::app::edit::EditError;
 use crate::app::edit::program::fault_count;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{Edit, PauseRef, fencing};
 use crate::app::run::ShownScenario;
+use id::DocumentId;
 use leaseline_draw::Shared;
 use leaseline_engine::scenario::{Errors, Scenario};
+use series::{KeyPress, Series};
 use std::rc::Rc;
 
 /// The open scenario: its committed version, its undo history and the edit in progress.
@@ -29,6 +34,7 @@ pub(crate) struct OpenDocument {
     version: Version,
     history: Rc<History<Version>>,
     preview: Option<Preview>,
+    series: Option<Series>,
     /// `version` with `preview` applied.
     shown: Shared<ShownScenario>,
     /// A sentence about the latest change.
@@ -47,10 +53,12 @@ struct Preview {
 }
 
 /// The kind of input that an edit in progress comes from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::app) enum Gesture {
     /// A pointer drag, which is not saved until it ends.
     Drag,
+    /// A key that moves a handle.
+    Key(KeyPress),
     /// Any other input, such as typing.
     Other,
 }
@@ -74,6 +82,7 @@ impl OpenDocument {
             version,
             history: Rc::default(),
             preview: None,
+            series: None,
             shown,
             last_change,
             side_effect: None,
@@ -104,9 +113,63 @@ impl OpenDocument {
         &self.history
     }
 
-    /// Returns the scenario on display with the fencing that it last had, if that is now off.
-    pub(in crate::app) fn with_fencing_restored(&self) -> Option<Scenario> {
-        let scenario = &self.shown.scenario;
+    /// Gives the document another id, also in its undo history.
+    pub(in crate::app) fn set_id(&mut self, id: DocumentId) {
+        let old = std::mem::replace(&mut self.version.id, id);
+        let versions = Rc::make_mut(&mut self.history).iter_mut();
+        versions.filter(|version| version.id == old).for_each(|version| version.id = id);
+    }
+
+    /// Returns the series that `edit` continues. Each drag stands alone.
+    fn series_of(&self, edit: &Edit, gesture: &Gesture) -> Option<&Series> {
+        self.series.as_ref().filter(|it| *gesture != Gesture::Drag && edit.continues(&it.latest))
+    }
+
+    /// Makes the next edit start from the current scenario, whichever control makes it.
+    pub(in crate::app) fn end_series(&mut self) {
+        self.series = None;
+    }
+
+    /// Returns the scenario to which `edit` applies. Edits hold absolute values, so that is the one
+    /// from before its gesture or its series.
+    fn base(&self, edit: &Edit, gesture: &Gesture) -> &Shared<ShownScenario> {
+        let series = self.series_of(edit, gesture).filter(|_| *gesture == Gesture::Other);
+        series.map_or(self.committed(), |series| &series.origin)
+    }
+
+    /// Returns the earlier scenario to which `edit` leads back, if there is one.
+    fn way_back(&self, edit: &Edit, gesture: &Gesture) -> Option<&Scenario> {
+        let series = self.series_of(edit, gesture)?;
+        match gesture {
+            Gesture::Key(key) => series.step_back(key),
+            _ => series.is_ended_by(edit).then_some(&series.origin.scenario),
+        }
+    }
+
+    /// Returns the result of an edit, without displaying it.
+    pub(in crate::app) fn result_of(
+        &self,
+        edit: &Edit,
+        gesture: &Gesture,
+    ) -> Result<Scenario, EditError> {
+        if let Some(earlier) = self.way_back(edit, gesture) {
+            return Ok(earlier.clone());
+        }
+        if *edit == Edit::Fencing(true)
+            && let Some(restored) = self.with_fencing_restored()
+        {
+            return Ok(restored);
+        }
+
+        let mut scenario = Scenario::clone(&self.base(edit, gesture).scenario);
+        edit.apply(&mut scenario)?;
+        self.version.drop_outdated_title(&mut scenario);
+        Ok(scenario)
+    }
+
+    /// Returns the committed scenario with the fencing that it last had, if that is now off.
+    fn with_fencing_restored(&self) -> Option<Scenario> {
+        let scenario = &self.version.scenario;
         if scenario.is_fenced() {
             return None;
         }
@@ -124,7 +187,7 @@ impl OpenDocument {
 
     /// Describes what else the latest edit had to change.
     pub(crate) fn side_effect(&self) -> Option<String> {
-        self.side_effect.clone().or_else(|| self.system_change_summary())
+        self.side_effect.clone()
     }
 
     /// Returns `true` if the committed version has been edited.
@@ -165,6 +228,7 @@ impl OpenDocument {
     ) -> Result<(), Errors> {
         self.shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         self.preview = None;
+        self.series = None;
         self.record(version, description);
         Ok(())
     }
@@ -177,28 +241,35 @@ impl OpenDocument {
         gesture: Gesture,
         end: RunEnd,
     ) -> Result<(), Errors> {
-        // During a gesture, `self.shown` is the previous preview rather than the committed
-        // scenario.
-        let before = match &self.preview {
-            Some(preview) => preview.before.clone(),
-            None => self.shown.clone(),
-        };
-
+        let base = self.base(&edit, &gesture);
+        let is_known = scenario == *base.scenario || self.way_back(&edit, &gesture).is_some();
+        let follows_story = end == RunEnd::FollowsStory && !is_known;
         let mut shown = ShownScenario::new(Rc::new(scenario))?;
-        if end == RunEnd::FollowsStory
-            && let Some(longer) = shown.extended_after_edit(&before)
-        {
+        if follows_story && let Some(longer) = shown.extended_after_edit(base) {
             shown = ShownScenario::new(Rc::new(longer))?;
-        } else if end == RunEnd::FollowsStory
+        } else if follows_story
             && gesture != Gesture::Drag
             && edit.can_be_typed()
-            && shown.scenario.until == before.scenario.until
+            && shown.scenario.until == base.scenario.until
         {
             shown = shown.fitted_to_story().unwrap_or(shown);
         }
+        self.series = self.series_after(&edit, &gesture);
+        self.preview = Some(Preview { edit, gesture, before: self.committed().clone() });
         self.shown = Shared::new(shown);
-        self.preview = Some(Preview { edit, gesture, before });
         Ok(())
+    }
+
+    fn series_after(&self, edit: &Edit, gesture: &Gesture) -> Option<Series> {
+        let key = match gesture {
+            Gesture::Key(key) => Some(key),
+            Gesture::Other if edit.sets_a_value() => None,
+            _ => return None,
+        };
+        let start = || Series::new(self.committed().clone(), self.version.edited, edit.clone());
+        let mut series = self.series_of(edit, gesture).cloned().unwrap_or_else(start);
+        series.push(edit.clone(), key, &self.shown.scenario);
+        Some(series)
     }
 
     /// Merges the pause that is being drawn or dragged with those that it overlaps. Returns the merged
@@ -226,14 +297,21 @@ impl OpenDocument {
     /// Commits the edit in progress as one undo step. Returns the edit, or `None` if the scenario
     /// did not change.
     pub(in crate::app) fn commit(&mut self) -> Option<Edit> {
-        let Preview { edit, .. } = self.preview.take()?;
+        let Preview { edit, before, .. } = self.preview.take()?;
         let scenario = self.shown.scenario.clone();
+        let ended = self.series.take_if(|series| series.origin.scenario == scenario);
         if scenario == self.version.scenario {
             return None;
         }
 
         let description = edit.describe(&scenario);
+        let origin = self.series.as_ref().map_or(&before, |series| &series.origin);
         let side_effect = match edit {
+            _ if ended.is_some() => None,
+            _ if origin.scenario.service.system != scenario.service.system => {
+                systems::side_effects(&origin.scenario, &scenario)
+            }
+            Edit::Fencing(true) if self.with_fencing_restored().is_some() => None,
             Edit::Insert(ref insertion) => insertion.displacement(&self.shown),
             Edit::Attack(_, ref explanation) => Some(explanation.clone()),
             Edit::Client { .. } if fault_count(&scenario) < fault_count(&self.version.scenario) => {
@@ -244,18 +322,20 @@ impl OpenDocument {
             }
             _ => None,
         };
-        self.record(Version { edited: true, scenario, ..self.version.clone() }, description);
+        let edited = ended.is_none_or(|series| series.was_edited);
+        self.record(Version { edited, scenario, ..self.version.clone() }, description);
         self.side_effect = side_effect;
         Some(edit)
     }
 
     /// Discards the edit in progress. Returns `false` if there is none.
     pub(in crate::app) fn cancel(&mut self) -> bool {
-        let was_previewing = self.is_previewing();
-        if was_previewing {
-            self.show_version();
+        let Some(preview) = self.preview.take() else { return false };
+        self.shown = preview.before;
+        if let Some(series) = &mut self.series {
+            series.forget_keys();
         }
-        was_previewing
+        true
     }
 
     /// Undoes the latest committed change. Returns `false` if there is none.
@@ -292,6 +372,7 @@ impl OpenDocument {
         if moved {
             description.clone_into(&mut self.last_change);
             self.side_effect = None;
+            self.series = None;
             self.show_version();
         }
         moved

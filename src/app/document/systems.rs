@@ -1,63 +1,17 @@
 //! Describes what else changes when the scenario gets another lock service.
 
 use crate::app::describe;
-use crate::app::document::OpenDocument;
 use crate::app::edit::issues_tokens;
 use crate::app::run::Run;
 use leaseline_engine::scenario::{Fault, Scenario};
 use leaseline_engine::sim::protocol::LeaseOverrides;
 
-impl OpenDocument {
-    /// Restores token checks that were removed because the previous lock service issued no tokens.
-    /// `scenario` is the committed scenario, switched to a new lock service.
-    pub(in crate::app) fn restore_token_checks(&self, scenario: &mut Scenario) {
-        let grants_a_token = |scenario: &Scenario| {
-            Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(true))
-        };
-        let regains_tokens = !grants_a_token(&self.version().scenario) && grants_a_token(scenario);
-        if !regains_tokens {
-            return;
-        }
-
-        // The undo history still has the checks. A resource is unedited if it equals the old one
-        // with fencing turned off.
-        let mut past = self.history().past().map(|version| &version.scenario);
-        let Some(last_with_tokens) = past.find(|scenario| grants_a_token(scenario)) else { return };
-        let mut unfenced = Scenario::clone(last_with_tokens);
-        unfenced.remove_fences();
-
-        // Restore only the resources that have not changed since, apart from losing their fence.
-        for (index, resource) in scenario.resources.iter_mut().enumerate() {
-            if unfenced.resources.get(index) == Some(resource) {
-                resource.clone_from(&last_with_tokens.resources[index]);
-            }
-        }
-    }
-
-    /// Describes the side effects of the latest change, if it switched the lock service.
-    pub(in crate::app) fn system_change_summary(&self) -> Option<String> {
-        let before = &self.history().previous()?.scenario;
-        let after = &self.version().scenario;
-        if before.service.system == after.service.system || self.is_previewing() {
-            return None;
-        }
-        // Switching keeps the programs. If they differ, another scenario was opened instead.
-        let programs_before = before.clients.iter().map(|client| &client.steps);
-        let programs_after = after.clients.iter().map(|client| &client.steps);
-        if !programs_before.eq(programs_after) {
-            return None;
-        }
-        let summary = describe_side_effects(before, after);
-        (!summary.is_empty()).then_some(summary)
-    }
-}
-
 /// Describes each side effect of switching lock services in one sentence.
-fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
+pub(super) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String> {
     let name = after.service.system.name;
     // A scenario that cannot run has no effects to compare. The page shows its error elsewhere.
     let (Ok(old), Ok(new)) = (Run::from_scenario(before), Run::from_scenario(after)) else {
-        return String::new();
+        return None;
     };
 
     let mut sentences = Vec::new();
@@ -90,7 +44,7 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
         (Some(_), None) => sentences.push(format!("The default client for {name} does not renew.")),
         _ => {}
     }
-    sentences.join(" ")
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Says that the lock service of `after` issues tokens, or does not, if that is a change.
@@ -199,7 +153,7 @@ mod tests {
     fn switching_keeps_clients_and_is_one_undo_step() {
         let mut app = page("paused-holder");
         let before = app.scenario().clone();
-        assert_eq!(app.document.system_change_summary(), None);
+        assert_eq!(app.document.side_effect(), None);
         app.apply(Command::Edit(Edit::System(find_system(|run| issues_tokens(run) == Some(true)))));
         let after = app.scenario();
         assert_eq!(after.clients, before.clients);
@@ -215,7 +169,7 @@ mod tests {
         app.apply(Command::Edit(Edit::System(find_system(|run| {
             issues_tokens(run) == Some(false)
         }))));
-        let summary = app.document.system_change_summary().unwrap_or_default();
+        let summary = app.document.side_effect().unwrap_or_default();
         assert!(
             summary.contains(" issues no tokens, so storage has nothing to check."),
             "{summary}"
@@ -223,22 +177,6 @@ mod tests {
         app.apply(Command::Edit(Edit::Fencing(true)));
         let side_effect = app.document.side_effect().expect("the lock needs a counter");
         assert!(side_effect.starts_with("The token is now "), "{side_effect}");
-    }
-
-    #[test]
-    fn switching_back_restores_token_checks() {
-        for (fenced, expected) in [(true, "and storage checks"), (false, "but storage does not")] {
-            let mut app = page("paused-holder");
-            let first = app.scenario().service.system;
-            app.apply(Command::Edit(Edit::Fencing(fenced)));
-            let before = app.scenario().resources.clone();
-            let tokenless = find_system(|run| issues_tokens(run) == Some(false));
-            app.apply(Command::Edit(Edit::System(tokenless)));
-            app.apply(Command::Edit(Edit::System(first)));
-            assert_eq!(app.scenario().resources, before);
-            let summary = app.document.system_change_summary().unwrap_or_default();
-            assert!(summary.contains("issues tokens, ") && summary.contains(expected), "{summary}");
-        }
     }
 
     #[test]
@@ -270,7 +208,7 @@ mod tests {
             Document::from_value(file).unwrap_or_else(|errors| panic!("{errors}")).scenario;
         let mut after = before.clone();
         edit::system::set(&mut after, to);
-        describe_side_effects(&before, &after)
+        side_effects(&before, &after).unwrap_or_default()
     }
 
     #[test]

@@ -3,11 +3,13 @@
 //! A document is a whole file: a scenario, its variants and possibly a lesson. It comes from the
 //! built-in gallery, or else it is *custom*: the user loaded it from a file, a link or the editor.
 
+use crate::app::document::DocumentId;
 use crate::app::document::worst_case::WorstCase;
 use crate::app::edit::program::{fault_count, outline};
 use leaseline_course::gallery::{self, Entry};
 use leaseline_engine::scenario::json::pretty_print;
 use leaseline_engine::scenario::{self, Document, Errors, Scenario};
+use leaseline_engine::trace::describe::list;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -47,6 +49,8 @@ impl Source {
 /// A scenario with its origin: one state of the undo history.
 #[derive(Clone, Debug)]
 pub(crate) struct Version {
+    /// The document that this is a version of. Comparisons ignore it.
+    pub id: DocumentId,
     /// The original document.
     pub source: Rc<Source>,
     /// The variant that this version is based on.
@@ -72,7 +76,13 @@ impl Version {
             Some(name) => source.document.variant(name)?.scenario,
             None => source.document.scenario.clone(),
         };
-        Ok(Self { source, variant, edited: false, scenario: Rc::new(scenario) })
+        Ok(Self {
+            id: DocumentId::unique(),
+            source,
+            variant,
+            edited: false,
+            scenario: Rc::new(scenario),
+        })
     }
 
     /// Returns `true` if both versions derive from the same document and variant.
@@ -106,12 +116,23 @@ impl Version {
         if is_changed && is_ours { "" } else { summary }
     }
 
+    /// Returns the scenario as it was before any edits.
+    fn original(&self) -> &Scenario {
+        let document = &self.source.document;
+        let variant = document.variants.iter().find(|it| Some(&it.name) == self.variant.as_ref());
+        variant.map_or(&document.scenario, |variant| &variant.scenario)
+    }
+
+    /// Returns whether this is an example to which the user has not given a title.
+    pub(in crate::app) fn is_tweak(&self) -> bool {
+        let title = &self.scenario.title;
+        self.source.name.is_some() && (title.is_empty() || *title == self.original().title)
+    }
+
     /// Removes the gallery's title from `edited` if it may name something that is gone: a pause, a
     /// fault or a step of the original.
     pub(in crate::app) fn drop_outdated_title(&self, edited: &mut Scenario) {
-        let document = &self.source.document;
-        let variant = document.variants.iter().find(|it| Some(&it.name) == self.variant.as_ref());
-        let original = variant.map_or(&document.scenario, |variant| &variant.scenario);
+        let original = self.original();
         let is_ours = self.source.name.is_some()
             && self.source.lesson_name().is_none()
             && edited.title == original.title;
@@ -136,8 +157,8 @@ impl Version {
         scenario
     }
 
-    /// Serializes the version. A variant or an edited version yields only its scenario, except that
-    /// an edited custom lesson keeps its lesson and variants, and a figure its options.
+    /// Serializes the version. A variant or an edited example yields only its scenario. The user's own
+    /// file keeps its other sections, apart from its [`Self::omissions`].
     pub(crate) fn to_json(&self) -> Value {
         let original = &self.source.document.value;
         if !self.edited && self.variant.is_none() {
@@ -147,19 +168,56 @@ impl Version {
         if let Some(options) = original.get("figure") {
             value["figure"] = options.clone();
         }
-        let is_custom = self.source.name.is_none() && self.variant.is_none();
-        if is_custom && original.get("lesson").is_some() {
-            for key in ["variants", "lesson"] {
-                if let Some(section) = original.get(key) {
-                    value[key] = section.clone();
-                }
+        if self.source.name.is_some() || self.variant.is_some() {
+            return value;
+        }
+
+        let bare = value.clone();
+        let fits = |key: &str, section: Value| {
+            let mut file = bare.clone();
+            file[key] = section;
+            Document::from_value(file).is_ok()
+        };
+        if let Some(expect) = original.get("expect").filter(|it| fits("expect", Value::clone(it))) {
+            value["expect"] = expect.clone();
+        }
+        for (name, variant) in original["variants"].as_object().into_iter().flatten() {
+            if fits("variants", serde_json::json!({ name: variant })) {
+                value["variants"][name] = variant.clone();
             }
+        }
+        if let Some(lesson) = original.get("lesson") {
+            value["lesson"] = lesson.clone();
         }
         value
     }
 
+    /// Says which parts of the user's own file [`Self::to_json`] leaves out, if any.
+    pub(in crate::app) fn omissions(&self) -> Option<String> {
+        if self.source.name.is_some() {
+            return None;
+        }
+        if let Some(name) = &self.variant {
+            return Some(format!(
+                "A saved file has only the variant “{name}”, without the rest of your file."
+            ));
+        }
+
+        let document = &self.source.document;
+        let saved = self.to_json();
+        let names = document.variants.iter().map(|variant| &variant.name);
+        let lost = names.filter(|name| saved["variants"].get(name).is_none());
+        let mut parts: Vec<_> = lost.map(|name| format!("the variant “{name}”")).collect();
+        if document.expect.is_some() && saved.get("expect").is_none() {
+            parts.push("“expect”".to_owned());
+        }
+        let verb = if parts.len() == 1 { "applies" } else { "apply" };
+        (!parts.is_empty())
+            .then(|| format!("A saved file leaves out {}, which no longer {verb}.", list(&parts)))
+    }
+
     /// Formats [`Self::to_json`], wrapping only the lists and objects that do not fit on a line.
-    pub(in crate::app) fn compact_text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let indent = 0;
         let first_column = 0;
         pretty_print(&self.to_json(), indent, first_column)
@@ -167,6 +225,7 @@ impl Version {
 
     /// Returns the scenario's lesson as JSON.
     pub(crate) fn lesson_value(&self) -> Option<Value> {
+        self.source.document.lesson.as_ref()?;
         self.lesson_document().get("lesson").cloned()
     }
 
@@ -182,6 +241,7 @@ impl Version {
         if !self.edited {
             return Some(self.source.clone()).filter(|source| source.document.lesson.is_some());
         }
+        self.source.document.lesson.as_ref()?;
         let document = Document::from_value(self.to_json()).ok()?;
         document.lesson.is_some().then(|| Source::new(None, document))
     }

@@ -1,21 +1,24 @@
-//! The changes to a client's program that one of its writes offers.
+//! The switches that change a client's program or rules.
 
-use leaseline_engine::Run;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::scenario::{Action, Client, Write, WriteElse, step_path};
 use leaseline_engine::sim::protocol::{
-    LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection, Outcome, RequestError,
-    RequestKind,
+    InFlight, LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection, Outcome,
+    RequestError, RequestKind,
 };
 use leaseline_engine::table::{Row, Status};
+use leaseline_engine::{Duration, Run, Scenario, Warning};
 
 use crate::app::edit::program::{StepPath, outline, step_at};
 use crate::app::edit::selection::sending_step;
-use crate::app::edit::{ClientEdit, NewStep, StepEdit};
+use crate::app::edit::step::ClientSwitch;
+use crate::app::edit::tab::Tab;
+use crate::app::edit::{ClientEdit, NewStep, StepEdit, ValueEdit};
 use crate::app::run::ShownScenario;
+use leaseline_engine::run::compile;
 
 /// A change that can be switched on and off.
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Experiment {
     pub is_on: bool,
     /// The edit that switches it to the other state.
@@ -23,6 +26,33 @@ pub(crate) struct Experiment {
 }
 
 impl Experiment {
+    fn new(switch: ClientSwitch, is_on: bool, edits: Vec<ClientEdit>) -> Self {
+        Self { is_on, toggle: ClientEdit::Switch { switch, edits } }
+    }
+
+    /// Cancels a client's work at its own deadline. Returns `None` if it has no lease that expires.
+    pub(crate) fn stop_before_expiry(shown: &ShownScenario, client: usize) -> Option<Self> {
+        let settings = &shown.plan().clients[client];
+        let lease = &settings.lease;
+        if !settings.behavior.acquires || lease.ttl.duration().is_none() {
+            return None;
+        }
+
+        let mut edits = changes_to_stop_in_time(lease);
+        let is_on = edits.is_empty();
+        if is_on {
+            let keys =
+                ["safety_margin", "loss_detection", "grace_period", "stop_delay", "in_flight"];
+            edits.extend(keys.map(|key| ClientEdit::Lease(key, ValueEdit::Remove)));
+            // Some libraries stop in time by default.
+            let typical = shown.scenario.service.default_client(lease.ttl);
+            if typical.loss.in_flight == InFlight::Cancel {
+                edits.push(ClientEdit::set("in_flight", "finish"));
+            }
+        }
+        Some(Self::new(ClientSwitch::StopBeforeExpiry, is_on, edits))
+    }
+
     /// Checks the lease right before a write. Returns `None` if the client takes no lock.
     pub(crate) fn check_first(shown: &ShownScenario, message: MessageName) -> Option<Self> {
         let (path, _) = write_step(shown, message)?;
@@ -36,10 +66,9 @@ impl Experiment {
         let check = previous.filter(|previous| {
             step_at(client, previous).is_some_and(|step| matches!(step.action, Action::Check(_)))
         });
-        Some(match check {
-            Some(check) => Self { is_on: true, toggle: ClientEdit::Remove(check) },
-            None => Self { is_on: false, toggle: ClientEdit::Insert(path, NewStep::Check) },
-        })
+        let is_on = check.is_some();
+        let edit = check.map_or(ClientEdit::Insert(path, NewStep::Check), ClientEdit::Remove);
+        Some(Self::new(ClientSwitch::CheckFirst(message), is_on, vec![edit]))
     }
 
     /// Redoes a write if it is rejected: with a new read if the data's version decides that, and
@@ -60,14 +89,14 @@ impl Experiment {
             if !is_on && settings.behavior.stops_on_loss {
                 edits.push(ClientEdit::set("on_loss", "restart"));
             }
-            return Some(Self { is_on, toggle: ClientEdit::All(edits) });
+            return Some(Self::new(ClientSwitch::StartOver(message), is_on, edits));
         }
 
-        takes_lock(&scenario.clients[client]).then(|| Self::restart(&settings.lease))
+        takes_lock(&scenario.clients[client]).then(|| Self::restart(&settings.lease, message))
     }
 
     /// Restarts the program when a rejection shows that the lease is lost.
-    fn restart(lease: &LeaseSettings) -> Self {
+    fn restart(lease: &LeaseSettings, message: MessageName) -> Self {
         let set = ClientEdit::set;
         let mut settings = Vec::new();
         if lease.loss.on_loss != OnLoss::Restart {
@@ -83,8 +112,51 @@ impl Experiment {
 
         let is_on = settings.is_empty();
         let settings = if is_on { vec![set("on_loss", "stop")] } else { settings };
-        Self { is_on, toggle: ClientEdit::All(settings) }
+        Self::new(ClientSwitch::StartOver(message), is_on, settings)
     }
+}
+
+/// Returns the changes without which a client would work on past its lease's expiry.
+fn changes_to_stop_in_time(lease: &LeaseSettings) -> Vec<ClientEdit> {
+    let mut edits = Vec::new();
+    let mut set_if = |is_needed: bool, key, value| {
+        edits.extend(is_needed.then(|| ClientEdit::set(key, value)));
+    };
+    set_if(!lease.has_deadline_timer(), "loss_detection", "deadline");
+    set_if(lease.deadline.grace_period != Some(Duration::ZERO), "grace_period", "0s");
+    set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", "stop");
+    set_if(lease.loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
+    set_if(lease.loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
+    edits
+}
+
+/// Returns the edit that makes the offset or the jumps of a client's clock matter. Returns `None` if
+/// they already do, or if they cannot under this lock service.
+pub(crate) fn make_clock_matter(shown: &ShownScenario, client: usize) -> Option<ClientEdit> {
+    let scenario = &shown.scenario;
+    let own = Tab::Process(client).path(scenario);
+    let settings =
+        [own.key("clock"), own.key("lease").key("deadline_clock")].map(|it| it.to_string());
+    let is_ignored = |warnings: &[Warning]| {
+        warnings.iter().any(|warning| settings.iter().any(|path| warning.path.starts_with(path)))
+    };
+    if !is_ignored(&shown.run().warnings) {
+        return None;
+    }
+
+    let clock = &scenario.clients[client].clock;
+    let mut edits = changes_to_stop_in_time(&shown.plan().clients[client].lease);
+    if clock.offset.unwrap_or_default().micros() != 0 {
+        edits.push(ClientEdit::set("counted_from", "timestamp"));
+    }
+    if !clock.steps.is_empty() {
+        edits.push(ClientEdit::set("deadline_clock", "wall"));
+    }
+
+    let edit = ClientEdit::Switch { switch: ClientSwitch::UseWallClock, edits };
+    let mut changed = Scenario::clone(scenario);
+    edit.apply(&mut changed, client, &[]).ok()?;
+    (!is_ignored(&compile(&changed).ok()?.warnings)).then_some(edit)
 }
 
 fn takes_lock(client: &Client) -> bool {

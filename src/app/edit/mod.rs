@@ -46,6 +46,7 @@ use leaseline_engine::scenario::{Errors, Fault, FaultTime, PauseStart, Preset, S
 use leaseline_engine::sim::id::StepId;
 use leaseline_engine::sim::protocol::{MessageName, Ttl};
 use leaseline_engine::sim::time::Instant;
+use std::mem::discriminant;
 use std::rc::Rc;
 
 /// A change to a scenario.
@@ -280,14 +281,32 @@ impl Edit {
         )
     }
 
-    /// Returns `true` if both edits have the same target and so belong to one gesture.
+    /// Returns `false` if the edit adds, removes or renumbers something, so that a second one like it
+    /// builds on it instead of replacing it.
+    pub(crate) fn sets_a_value(&self) -> bool {
+        match self {
+            Self::Value(path, ValueEdit::Remove) => !path.is_list_item(),
+            Self::Insert(_)
+            | Self::MovePause { .. }
+            | Self::MoveStep { .. }
+            | Self::Replace(..) => false,
+            _ => true,
+        }
+    }
+
+    /// Returns `true` if both edits come from the same control, so that one replaces the other.
     pub(crate) fn continues(&self, other: &Self) -> bool {
         match (self, other) {
+            (Self::Pause(one, edit), Self::Pause(other, other_edit)) => {
+                one == other && discriminant(edit) == discriminant(other_edit)
+            }
             (
                 Self::Pause(one, _) | Self::MovePause { pause: one, .. },
                 Self::Pause(other, _) | Self::MovePause { pause: other, .. },
             ) => one == other,
-            (Self::Message(one, _), Self::Message(other, _)) => one == other,
+            (Self::Message(one, edit), Self::Message(other, other_edit)) => {
+                one == other && discriminant(edit) == discriminant(other_edit)
+            }
             (Self::Insert(one), Self::Insert(other)) => one.process == other.process,
             (
                 Self::MoveStep { client, step, .. },
@@ -297,14 +316,25 @@ impl Edit {
                 Self::Client { client, edit, .. },
                 Self::Client { client: other_client, edit: other, .. },
             ) => client == other_client && edit.continues(other),
-            (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
+            (Self::Fault(one, edit), Self::Fault(other, other_edit)) => {
+                one == other && discriminant(edit) == discriminant(other_edit)
+            }
             (Self::Moment(one, _), Self::Moment(other, _)) => one == other,
             (Self::Value(one, _), Self::Value(other, _)) => one == other,
             (Self::Sliders(one), Self::Sliders(other)) => {
                 let pointers = one.iter().map(|slider| &slider.pointer);
                 pointers.eq(other.iter().map(|slider| &slider.pointer))
             }
-            (Self::Ttl(_), Self::Ttl(_)) | (Self::Replace(..), Self::Replace(..)) => true,
+            (Self::Contents(one, _), Self::Contents(other, _))
+            | (Self::Keys(one, _), Self::Keys(other, _))
+            | (Self::Check { resource: one, .. }, Self::Check { resource: other, .. }) => {
+                one == other
+            }
+            (Self::System(_), Self::System(_))
+            | (Self::Preset(_), Self::Preset(_))
+            | (Self::Fencing(_), Self::Fencing(_))
+            | (Self::Ttl(_), Self::Ttl(_))
+            | (Self::Replace(..), Self::Replace(..)) => true,
             _ => false,
         }
     }

@@ -3,7 +3,7 @@
 use leaseline_engine::scenario::{
     Action, CheckMethod, CheckStep, Condition, Else, ProcessName, Scenario, WriteElse,
 };
-use leaseline_engine::sim::protocol::RequestKind;
+use leaseline_engine::sim::protocol::{MessageName, RequestKind};
 use leaseline_engine::sim::setting::keyword_enums;
 use leaseline_engine::sim::time::{Duration, Instant};
 
@@ -29,8 +29,17 @@ pub(crate) enum ClientEdit {
     Remove(StepPath),
     /// Changes the lease setting with this key.
     Lease(&'static str, ValueEdit),
-    /// Makes several changes that one control stands for.
-    All(Vec<Self>),
+    /// Flips a switch, which may take several changes.
+    Switch { switch: ClientSwitch, edits: Vec<Self> },
+}
+
+/// A switch in a client's settings, or in those of one of its writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ClientSwitch {
+    CheckFirst(MessageName),
+    StartOver(MessageName),
+    StopBeforeExpiry,
+    UseWallClock,
 }
 
 keyword_enums! {
@@ -129,7 +138,9 @@ impl ClientEdit {
                 let path = Tab::Process(client).path(scenario).key("lease").key(key);
                 edit.apply(&path, scenario)
             }
-            Self::All(edits) => edits.iter().try_for_each(|edit| edit.apply_to(scenario, client)),
+            Self::Switch { edits, .. } => {
+                edits.iter().try_for_each(|edit| edit.apply_to(scenario, client))
+            }
         }
     }
 
@@ -140,14 +151,17 @@ impl ClientEdit {
             Self::Change(..) => "Changed a step of",
             Self::Move(..) => "Moved a step of",
             Self::Remove(_) => "Removed a step from",
-            Self::Lease(..) | Self::All(_) => "Changed a rule of",
+            Self::Lease(..) | Self::Switch { .. } => "Changed the program of",
         }
     }
 
-    /// Returns whether both edits come from typing in one field.
+    /// Returns whether both edits come from one control.
     pub(super) fn continues(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Change(one, _), Self::Change(other, _)) => one == other,
+            (Self::Change(one, edit), Self::Change(other, other_edit)) => {
+                one == other && std::mem::discriminant(edit) == std::mem::discriminant(other_edit)
+            }
+            (Self::Switch { switch: one, .. }, Self::Switch { switch: other, .. }) => one == other,
             (Self::Lease(one, _), Self::Lease(other, _)) => one == other,
             _ => false,
         }
@@ -251,6 +265,12 @@ impl NewStep {
 
     /// Returns the path that the new step gets among `steps`.
     fn position(self, steps: &[WrittenStep<'_>]) -> StepPath {
+        // A last lease without a write has just been added, and is the one to fill.
+        let last = |kind| steps.iter().rposition(|step| step.action.request() == Some(kind));
+        let empty_lease =
+            last(RequestKind::Acquire).filter(|at| Some(*at) > last(RequestKind::Write));
+        let steps = &steps[empty_lease.unwrap_or(0)..];
+
         let of_kind = |kind| steps.iter().filter(move |step| step.action.request() == Some(kind));
         let before = |step: &WrittenStep<'_>| step.path.clone();
         let after = |step: &WrittenStep<'_>| later_sibling(&step.path, 1);
@@ -265,9 +285,8 @@ impl NewStep {
             }
             Self::Read | Self::Work => writes.next().map(before),
             Self::Write => writes.next_back().map(after),
-            Self::Sleep => of_kind(RequestKind::Acquire).next().map(after),
             Self::Acquire if of_kind(RequestKind::Acquire).next().is_none() => Some(vec![0]),
-            Self::Acquire | Self::Release => return end,
+            Self::Sleep | Self::Acquire | Self::Release => return end,
         };
         position.or_else(|| of_kind(RequestKind::Release).next_back().map(before)).unwrap_or(end)
     }

@@ -80,6 +80,10 @@ impl Path {
         }
     }
 
+    pub(super) fn is_list_item(&self) -> bool {
+        matches!(self.0.last(), Some(Key::Item(_)))
+    }
+
     fn with(&self, key: Key) -> Self {
         let mut keys = self.0.clone();
         keys.push(key);

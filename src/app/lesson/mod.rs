@@ -15,6 +15,7 @@ pub(crate) mod progress;
 #[cfg(test)]
 mod tests;
 
+use crate::app::document::id::DocumentId;
 use crate::app::document::version::{Source, Version};
 use crate::app::lesson::animation::Animation;
 use crate::app::lesson::attack::AttackFrame;
@@ -384,6 +385,7 @@ impl OpenLesson {
     pub(in crate::app) fn version(&self) -> Version {
         let StepProgress { start, attempt, .. } = &self.progress;
         Version {
+            id: DocumentId::unique(),
             source: self.source.clone(),
             // An empty name refers to the base scenario.
             variant: self.step().variant.clone().filter(|name| !name.is_empty()),

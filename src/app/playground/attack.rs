@@ -10,19 +10,11 @@ use crate::app::edit::Edit;
 /// Returns the edit that gives `own` the schedule of `harmful`. Returns `None` unless a simulation
 /// shows that the harm also happens with all of the user's clients.
 pub(crate) fn attack(own: &Scenario, harmful: &Scenario, summary: &str) -> Option<Edit> {
-    let expected = harmful.run().ok()?.report;
     let attacked =
         [Bystanders::Stay, Bystanders::StartLast].into_iter().find_map(|bystanders| {
             let scenario = with_all_clients(own, harmful, bystanders);
             let report = scenario.run().ok()?.report;
-            // Breaking some assumptions causes only a warning.
-            let has_same_findings = || {
-                expected
-                    .findings
-                    .iter()
-                    .all(|wanted| report.findings.iter().any(|it| it.id == wanted.id))
-            };
-            (report.verdict == Verdict::Harmful || has_same_findings()).then_some(scenario)
+            (report.verdict == Verdict::Harmful).then_some(scenario)
         })?;
 
     let mut sentences = vec![summary.to_owned()];

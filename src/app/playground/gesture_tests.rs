@@ -548,10 +548,7 @@ fn a_click_on_the_strip_shows_a_run_with_that_outcome() {
         let stretches = &rows.actual;
         let strip = Strip::new(&sweep, rows.clone(), app.scenario(), app.shown().run());
         let playground = Playground::with_strip(app, Some(Rc::new(strip)));
-        let Some(area) = playground.scene.strip_area else {
-            assert_eq!(stretches.len(), 1, "{parameter:?}");
-            continue;
-        };
+        let area = playground.scene.strip_area.unwrap();
         let y = area.middle().y;
 
         // A narrower stretch has no pixel of its own.

@@ -62,13 +62,20 @@ impl Subject {
                 return Some(Command::SetPlayhead(snap(instant, tick)));
             }
             Self::Knob { knob, pressed_at } => {
-                Edit::Sliders(vec![knob.dragged(at.x - *pressed_at, precision, scale)])
+                let slider = knob.dragged(at.x - *pressed_at, precision, scale);
+                if slider == knob.slider || is_back(at.x - *pressed_at, precision) {
+                    return Some(Command::Cancel);
+                }
+                Edit::Sliders(vec![slider])
             }
-            Self::Item(drag) => drag.move_to(at, precision, scale)?,
+            Self::Item(drag) => return drag.move_to(at, precision, scale),
             Self::Strip { handle, strip, tick } => {
                 // A round number could lie in the next stretch, with another outcome.
                 let is_delicate = strip.changes_near(instant, *tick);
                 handle.placed_at(instant, if is_delicate { Precision::Fine } else { precision })
+            }
+            Self::Stroke(drag) if is_back(at.x - scale.x_clamped(drag.pressed_at), precision) => {
+                return Some(Command::Cancel);
             }
             Self::Stroke(drag) => drag.move_to(instant, precision, scale),
         };
@@ -88,6 +95,12 @@ impl Subject {
     pub(crate) fn can_change_lanes(&self) -> bool {
         matches!(self, Self::Item(drag) if !drag.other_lanes.is_empty())
     }
+}
+
+/// Returns whether a pointer at `distance` from its press is back there, as nearly as a hand can tell.
+fn is_back(distance: Px, precision: Precision) -> bool {
+    let tolerance = if precision == Precision::Fine { 0.5 } else { 1.5 };
+    distance.get().abs() < tolerance
 }
 
 impl SweptHandle {
@@ -137,7 +150,7 @@ impl StrokeDrag {
         let tick = precision.scale(self.tick);
         let from = snap(self.pressed_at, tick.min(self.tick));
         let mut stroke = Stroke { from, to: snap(at, tick) };
-        // A drag that returns to its start must not turn into a click, which adds a long pause.
+        // A drag of less than a tick must not turn into a click, which adds a long pause.
         if stroke.to == from {
             stroke.to += tick;
         }
@@ -224,7 +237,7 @@ impl ItemDrag {
         drag
     }
 
-    fn move_to(&mut self, at: Point, precision: Precision, scale: &TimeScale) -> Option<Edit> {
+    fn move_to(&mut self, at: Point, precision: Precision, scale: &TimeScale) -> Option<Command> {
         let mut micros = scale.micros_in((at.x - self.pressed_at.x).get());
         if micros < 0.0 {
             micros -= self.overhang.micros() as f64;
@@ -240,11 +253,17 @@ impl ItemDrag {
         self.change = change;
         self.lane = self.lane_at(at).or(self.lane);
 
-        self.has_moved |= change != self.grip.unchanged() || self.lane.is_some();
-        self.has_moved.then(|| {
-            self.move_pause(precision, scale)
-                .unwrap_or_else(|| gesture_edit(self.grip.part, change))
-        })
+        let is_on_other_lane = self.other_lanes.iter().any(|it| Some(it.process) == self.lane);
+        let has_old_times =
+            change == self.grip.unchanged() || is_back(at.x - self.pressed_at.x, precision);
+        if has_old_times && !is_on_other_lane {
+            self.snap_point = None;
+            return self.has_moved.then_some(Command::Cancel);
+        }
+
+        self.has_moved = true;
+        let edit = self.move_pause(precision, scale);
+        Some(Command::Drag(edit.unwrap_or_else(|| gesture_edit(self.grip.part, change))))
     }
 
     /// Returns the edit for the latest change, if that moves the start of a pause.

@@ -1,10 +1,14 @@
 //! The figure that Share saves, and the name of its file.
 
 use crate::app::document::version::Version;
+use crate::app::document::version::built_in;
 use crate::app::share::check::slug;
+use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::figure::{EXTENSION, FigureFile};
 use leaseline_draw::pictures::stable_hash;
+use leaseline_draw::view::{last_event, picture_range};
 use leaseline_engine::scenario::{Document, Errors, FigureOptions, ViewMode, print};
+use leaseline_engine::{Run, Scenario};
 
 impl Version {
     /// Returns the scenario as a figure, with the options of the figure that was opened, if any.
@@ -16,10 +20,24 @@ impl Version {
                 // An edit may have made the lesson invalid, and a figure has none anyway.
                 if let Some(keys) = file.as_object_mut().filter(|_| self.edited) {
                     keys.retain(|key, _| key != "lesson" && key != "variants");
+                    if self.has_idle_end() {
+                        keys.shift_remove("until");
+                    }
                 }
                 Ok(FigureFile::new(&Document::from_value(file)?))
             }
         }
+    }
+
+    /// Returns whether the run goes on after its story because of an `until` that the user never chose:
+    /// that of an example, or the one that a new scenario takes from the default.
+    fn has_idle_end(&self) -> bool {
+        let Some(until) = self.scenario.until else { return false };
+        let is_inherited =
+            self.source.name.is_some() || built_in(DEFAULT_SCENARIO).scenario.until == Some(until);
+        let open_ended = Scenario { until: None, ..Scenario::clone(&self.scenario) };
+        let is_shorter = |run: Run| last_event(&run).is_some() && picture_range(&run).to < until;
+        is_inherited && open_ended.run().is_ok_and(is_shorter)
     }
 
     /// Returns the name of a figure's SVG file. A figure that was opened keeps its name. Otherwise,
@@ -111,7 +129,8 @@ mod tests {
 
         app.apply(set_ttl(8));
         app.apply(Command::OpenText);
-        app.apply(Command::Load(app.document.version().text()));
+        app.apply(Command::CheckText(app.document.version().text() + "\n"));
+        app.apply(Command::RunText);
         let reloaded = App::from_page_load(&Route::default(), Some(&app.draft()), None);
         assert_eq!(file_name(&reloaded), NAME);
         let options = |app: &App| app.shared_figure().unwrap().options;

@@ -46,11 +46,6 @@ impl Version {
         }
     }
 
-    /// Returns the document as pretty-printed JSON.
-    pub(crate) fn text(&self) -> String {
-        format!("{:#}", self.to_json())
-    }
-
     /// Encodes the scenario in a link, even if it is in the gallery. An unedited custom lesson is
     /// included.
     pub(crate) fn link(&self) -> Result<String, LinkError> {

@@ -6,7 +6,6 @@
 
 use crate::app::command::Command;
 use crate::app::document::history::MAX_UNDO;
-use crate::app::document::source::SourceText;
 use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::selection::Selection;
@@ -38,10 +37,7 @@ impl App {
             Command::ShowFix => self.try_open(fenced_default()),
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
-            Command::Load(text) => {
-                let name = panels.text_file_name.take().filter(|_| panels.text.is_some());
-                self.load(&text, name.filter(|_| !is_svg(&text)));
-            }
+            Command::Load(text) => self.load(&text, None),
             Command::OpenFile { name, text } => self.open_file(name, &text),
             Command::New => self.load(&new_scenario(), None),
             Command::GoTo(place) => self.follow_link(place),
@@ -64,12 +60,9 @@ impl App {
             Command::Edit(edit) => self.edit(edit),
             Command::Preview(edit) => self.preview(edit, Gesture::Other),
             Command::Drag(edit) => self.preview(edit, Gesture::Drag),
+            Command::Nudge(edit, key) => self.preview(edit, Gesture::Key(key)),
             Command::Commit => self.commit(),
-            Command::Cancel => {
-                if document.cancel() {
-                    self.sync_viewport();
-                }
-            }
+            Command::Cancel => self.cancel(),
             Command::Undo if document.can_undo() => self.traverse(OpenDocument::undo),
             Command::Undo if document.history().is_truncated() => {
                 panels.notify(format!("Only the last {MAX_UNDO} changes can be undone."))
@@ -115,12 +108,11 @@ impl App {
             Command::CollapseGaps(on) => viewport.collapses_gaps = on,
             Command::Fold(folding) => viewport.folding = folding,
 
-            Command::OpenText => panels.open_text(&before),
-            Command::CheckText(text) => {
-                panels.clear_errors();
-                panels.text = Some(SourceText::new(&text));
-            }
-            Command::CloseText => panels.close_text(document.version()),
+            Command::OpenText => self.open_text(),
+            Command::CheckText(text) => self.type_text(&text),
+            Command::RunText => self.run_text(),
+            Command::DiscardText => self.discard_text(),
+            Command::CloseText => self.close_text(),
             Command::SetPanels(layout) => self.set_panels(layout),
             Command::ShowNotice(message) => panels.notify(message),
             Command::DismissNotice => panels.clear_errors(),
@@ -135,7 +127,7 @@ impl App {
 
     /// Updates the state that any command can affect, given the version before the command.
     fn finish_command(&mut self, before: &Version) {
-        self.sync_exercise_text(before);
+        self.sync_text(before);
         self.record_progress();
         let is_same_document = before.has_same_origin(self.document.version());
         if self.panels.layout.card != Some(Card::Share) || !is_same_document {
@@ -147,34 +139,48 @@ impl App {
         if layout.presenting != self.panels.layout.presenting {
             self.set_presenting(layout.presenting);
         }
+        // The same control now changes other clients.
+        if layout.shares_edits != self.panels.layout.shares_edits {
+            self.document.end_series();
+        }
         self.panels.layout = layout;
     }
 
     /// Applies an edit as one undo step.
     fn edit(&mut self, edit: Edit) {
-        match edit {
-            Edit::Fencing(true) if let Some(restored) = self.document.with_fencing_restored() => {
-                self.edit(Edit::Replace(Rc::new(restored), "Fencing is on".to_owned()));
-            }
-            // A refusal is not a plain error, because it can offer an alternative.
-            Edit::Fencing(true)
-                if let Err(refusal) = fencing::turned_on(&self.document.version().scenario) =>
-            {
-                self.panels.fencing_refusal = Some(refusal);
-            }
-            Edit::Attack(..) => {
-                self.commit();
-                // The harm may lie outside the zoomed range, and the selected item may be gone.
-                self.reset_view();
-                self.preview(edit, Gesture::Other);
-                self.commit();
-            }
-            edit => {
-                // End any unfinished gesture first, so that this edit is an undo step of its own.
-                self.commit();
-                self.preview(edit, Gesture::Other);
-                self.commit();
-            }
+        // End any unfinished gesture first, so that this edit is an undo step of its own. A field
+        // that ends with this edit has only previewed the text on the way to it.
+        if edit.can_be_typed() && self.document.is_continued_by(&edit) {
+            self.cancel();
+        }
+        self.commit();
+        if matches!(edit, Edit::Attack(..)) {
+            // The harm may lie outside the zoomed range, and the selected item may be gone.
+            self.reset_view();
+        }
+        self.preview(edit, Gesture::Other);
+        self.commit();
+    }
+
+    fn cancel(&mut self) {
+        if self.document.cancel() {
+            self.sync_viewport();
+        }
+    }
+
+    /// Reports an invalid edit. A handle stays at its last valid position, but the digits that were
+    /// typed on the way to an invalid number must not stay.
+    fn refuse(&mut self, edit: &Edit, gesture: &Gesture, error: String) {
+        if *gesture == Gesture::Other {
+            self.cancel();
+        }
+        if *edit == Edit::Fencing(true)
+            && let Err(refusal) = fencing::turned_on(self.scenario())
+        {
+            // This is not a plain error, because it can offer an alternative.
+            self.panels.fencing_refusal = Some(refusal);
+        } else {
+            self.panels.reject(edit, error);
         }
     }
 
@@ -258,7 +264,7 @@ impl App {
         self.load(text, Some(name));
     }
 
-    fn try_open(&mut self, version: Result<Version, Errors>) {
+    pub(super) fn try_open(&mut self, version: Result<Version, Errors>) {
         match version {
             Ok(version) => self.open(version),
             Err(errors) => self.panels.notify(errors),
@@ -302,9 +308,7 @@ impl App {
             }
             Err(notice) => {
                 self.go_to(Place::Playground);
-                self.panels.notify(notice);
-                self.panels.text = Some(SourceText::new(json));
-                self.panels.text_file_name = file_name;
+                self.edit_invalid_file(json, file_name, &notice);
             }
         }
     }
@@ -317,18 +321,11 @@ impl App {
         }
         self.panels.clear_errors();
 
-        // Edits hold absolute values, so each preview of a gesture starts from the same scenario.
         let committed = &self.document.version().scenario;
-        let mut scenario = Scenario::clone(committed);
-        if let Err(error) = edit.apply(&mut scenario) {
-            return self.panels.reject(&edit, error.to_string());
-        }
-        if matches!(edit, Edit::System(_)) {
-            self.document.restore_token_checks(&mut scenario);
-        }
-
-        self.document.version().drop_outdated_title(&mut scenario);
-
+        let scenario = match self.document.result_of(&edit, &gesture) {
+            Ok(scenario) => scenario,
+            Err(error) => return self.refuse(&edit, &gesture, error.0),
+        };
         let is_already_on_display = scenario == **self.scenario();
         if is_already_on_display {
             return;
@@ -345,7 +342,7 @@ impl App {
     fn show_preview(&mut self, edit: Edit, scenario: Scenario, gesture: Gesture) {
         let is_lesson = self.lesson().is_some();
         let end = if is_lesson { RunEnd::Fixed } else { RunEnd::FollowsStory };
-        match self.document.preview(edit.clone(), scenario, gesture, end) {
+        match self.document.preview(edit.clone(), scenario, gesture.clone(), end) {
             Ok(()) => {
                 self.follow(&edit);
                 self.viewport.fit(self.document.shown());
@@ -356,9 +353,9 @@ impl App {
             }
             // The toolbar shows this error next to the TTL's field, so the path is redundant.
             Err(Errors(errors)) if matches!(edit, Edit::Ttl(_)) && errors.len() == 1 => {
-                self.panels.reject(&edit, errors[0].message.clone());
+                self.refuse(&edit, &gesture, errors[0].message.clone());
             }
-            Err(errors) => self.panels.reject(&edit, EditError::from(errors).0),
+            Err(errors) => self.refuse(&edit, &gesture, EditError::from(errors).0),
         }
     }
 
@@ -389,13 +386,16 @@ impl App {
 
     /// Makes the edit in progress, if there is one, an undo step.
     fn commit_edit(&mut self) {
-        let before = self.document.version().scenario.clone();
+        if !self.document.is_previewing() {
+            return;
+        }
+        let before = self.document.version().clone();
         // A lesson or a figure refers to its pauses by position, so it keeps them apart.
         let can_merge =
             self.document.version().lesson_value().is_none() && !self.settings.is_embedded();
         let merged = if can_merge { self.document.merge_drawn_pause() } else { None };
         let Some(edit) = self.document.commit() else { return };
-        let selection = Selection::after_edit(self.viewport.selection, &edit, &before);
+        let selection = Selection::after_edit(self.viewport.selection, &edit, &before.scenario);
         self.viewport.selection = selection.map(|item| merged.map_or(item, Selection::Pause));
         self.viewport.track_verdict(self.document.shown().run());
 
@@ -408,6 +408,12 @@ impl App {
             self.panels.notify(format!(
                 "The lesson no longer fits the scenario, so it cannot be shared. {errors}"
             ));
+        } else if self.lesson().is_none()
+            && !self.settings.is_embedded()
+            && let Some(omissions) = version.omissions()
+            && before.omissions().as_ref() != Some(&omissions)
+        {
+            self.panels.notify(omissions);
         }
     }
 

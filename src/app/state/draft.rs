@@ -2,6 +2,7 @@
 
 use crate::app::command::Command;
 use crate::app::document::draft::Draft;
+use crate::app::document::id::DocumentId;
 use crate::app::document::version::Version;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson};
@@ -50,7 +51,20 @@ impl App {
 
     pub(super) fn open_saved(&mut self, draft: &Draft) {
         self.panels.layout.card = None;
-        self.open_draft(draft);
+        match draft.version() {
+            // Another tab has edited the document that this one shows.
+            Ok(version) if self.playground_id() == draft.id && self.draft() != *draft => {
+                self.open(version)
+            }
+            _ => self.open_draft(draft),
+        }
+    }
+
+    /// Returns the id of the playground's document, even if a lesson has displaced that.
+    fn playground_id(&self) -> Option<DocumentId> {
+        let document =
+            if self.lesson().is_some() { self.set_aside.as_ref()? } else { &self.document };
+        Some(document.version().id)
     }
 
     fn restore_version(&mut self, draft: &Draft, version: Version) {
@@ -61,13 +75,20 @@ impl App {
     }
 
     fn restore_place(&mut self, draft: &Draft, version: Version) {
-        // Back and Forward between the places of one document keep its undo history.
-        let current = self.draft().with_page(draft.page.as_deref());
-        if current != *draft {
+        // Back and Forward between the places of one document keep its edits and its undo history.
+        let is_other_document = self.playground_id() != Some(version.id);
+        let left = self.playground_draft();
+        if is_other_document {
             self.open(version);
         }
         let place = draft.page.as_deref().and_then(Place::from_keyword);
         self.go_to(place.unwrap_or_default());
+
+        // The report's sample never takes the place of the playground's document.
+        if is_other_document && self.reports_on_default_answers() {
+            self.last_playground = left.or(self.last_playground.take());
+            self.document.clear_history();
+        }
     }
 
     fn restore_lesson_step(&mut self, draft: &Draft, version: Version, index: usize) {
@@ -132,8 +153,12 @@ impl App {
         if let Some(entry) = entry {
             // Skip the draft if the URL describes the same state. Opening the draft would reset
             // the playhead and clear any error about the URL.
-            if *entry != self.draft() {
+            let mut opened = self.draft();
+            opened.id = entry.id;
+            if *entry != opened {
                 self.resume_draft(entry);
+            } else if let Some(id) = entry.id {
+                self.document.set_id(id);
             }
             return;
         }

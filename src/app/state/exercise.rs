@@ -1,10 +1,8 @@
 //! Writing, trying and grading an exercise, which is a teacher's own lesson with tasks.
-//!
-//! The teacher edits the exercise both as JSON in the text editor and on the timeline, so this
-//! module also keeps the two in step.
 
 use crate::app::command::{Command, ExerciseCommand};
 use crate::app::document::OpenDocument;
+use crate::app::document::id::DocumentId;
 use crate::app::document::source::SourceText;
 use crate::app::document::version::{Source, Version};
 use crate::app::lesson::LessonCommand;
@@ -12,7 +10,6 @@ use crate::app::panels::Card;
 use crate::app::state::App;
 use leaseline_course::judge::parse_submissions;
 use leaseline_engine::scenario::Document;
-use serde_json::Value;
 use std::rc::Rc;
 
 /// The playground as the teacher left it to try an exercise.
@@ -38,6 +35,15 @@ impl App {
         }
     }
 
+    /// Gives the document of [`Self::own_version`] another id.
+    pub(super) fn set_own_id(&mut self, id: DocumentId) {
+        let is_trying = self.is_trying_exercise();
+        match &mut self.editor {
+            Some(editor) if is_trying => editor.document.set_id(id),
+            _ => self.document.set_id(id),
+        }
+    }
+
     /// Returns `true` if the playground or its text editor holds a lesson of the user's own.
     pub(crate) fn is_writing_exercise(&self) -> bool {
         let Version { source, variant, .. } = self.document.version();
@@ -46,17 +52,6 @@ impl App {
             None => source.name.is_none() && variant.is_none() && source.document.lesson.is_some(),
         };
         self.settings.edit && has_lesson
-    }
-
-    /// Returns `true` if closing the page would lose changes in the text editor.
-    pub(crate) fn has_unsaved_text(&self) -> bool {
-        let Some(editor) = &self.panels.text else { return false };
-        let Ok(typed) = Document::parse(&editor.text) else { return true };
-        let version = self.document.version();
-        let original = &version.source.document;
-        // The text is safe if it matches either the original or the edits on the timeline.
-        let matches_edits = typed.scenario == *version.scenario && typed.lesson == original.lesson;
-        typed != *original && !matches_edits
     }
 
     /// Returns `true` if the open lesson was started with [`ExerciseCommand::Try`].
@@ -105,15 +100,16 @@ impl App {
     /// Makes the edited text or scenario the exercise's original. The text editor stays open.
     fn save_exercise(&mut self) {
         self.commit();
+        if self.panels.text.is_some()
+            && let Err(errors) = self.apply_text()
+        {
+            return self.panels.notify(errors);
+        }
         let version = self.document.version();
-        let document = match &self.panels.text {
-            Some(source) => Document::parse(&source.text),
-            None => Document::from_value(version.to_json()),
-        };
-        match document.and_then(Version::from_document) {
+        match Document::from_value(version.to_json()).and_then(Version::from_document) {
             // Nothing has changed, and reopening the document would add an undo step.
             Ok(saved) if !version.edited && saved.source.document == version.source.document => {}
-            Ok(saved) => self.open(saved),
+            Ok(saved) => self.open(Version { id: version.id, ..saved }),
             Err(errors) => self.panels.notify(errors),
         }
     }
@@ -125,22 +121,6 @@ impl App {
             self.panels.text = text;
             self.lesson = None;
             self.reset_view();
-        }
-    }
-
-    /// Copies a change in the timeline or the form to the exercise's text, unless that text has
-    /// changes of its own. `before` is the version before the change.
-    pub(super) fn sync_exercise_text(&mut self, before: &Version) {
-        let Some(editor) = &self.panels.text else { return };
-        let version = self.document.version();
-        if version == before || !self.is_writing_exercise() {
-            return;
-        }
-        // Text that is not even JSON has changes of its own.
-        let Ok(typed) = editor.text.parse::<Value>() else { return };
-        let was_in_step = typed == before.to_json();
-        if was_in_step && typed != version.to_json() {
-            self.panels.text = Some(SourceText::new(&version.compact_text()));
         }
     }
 }

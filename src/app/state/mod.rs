@@ -8,11 +8,14 @@ mod exercise;
 mod exercise_tests;
 #[cfg(test)]
 mod experiment_tests;
+#[cfg(test)]
+mod law_tests;
 mod lesson;
 mod place;
 mod playback;
 #[cfg(test)]
 mod playground_tests;
+pub(crate) mod saved;
 mod share;
 mod strip;
 mod task;
@@ -20,7 +23,7 @@ mod task;
 mod task_tests;
 #[cfg(test)]
 mod tests;
-mod work;
+mod text;
 
 use crate::app::document::OpenDocument;
 use crate::app::document::draft::Draft;
@@ -42,7 +45,6 @@ use leaseline_engine::scenario::Scenario;
 use std::rc::Rc;
 
 pub(crate) use draft::Navigation;
-pub(crate) use work::WorkChange;
 
 /// The state of the page.
 ///
@@ -76,6 +78,7 @@ pub(crate) struct App {
     set_aside: Option<OpenDocument>,
     /// The state to return to after trying an exercise.
     editor: Option<SavedEditor>,
+    pending_text: Option<text::PendingText>,
 }
 
 impl App {
@@ -111,6 +114,7 @@ impl App {
             lesson: None,
             set_aside: None,
             editor: None,
+            pending_text: None,
         };
         app.open_route_target(route);
         app.embed_error = app.panels.notice.clone().filter(|_| route.settings.is_embedded());

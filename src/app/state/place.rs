@@ -58,9 +58,12 @@ impl App {
 
     /// Returns `true` while the report is about the sample, and the user has done nothing with it.
     fn shows_sample_design(&self) -> bool {
+        !self.document.can_undo() && self.reports_on_default_answers()
+    }
+
+    pub(super) fn reports_on_default_answers(&self) -> bool {
         self.place() == Place::Check
             && !self.document.is_edited()
-            && !self.document.can_undo()
             && DesignForm::default().design().is_ok_and(|sample| sample == **self.scenario())
     }
 

@@ -11,7 +11,9 @@ use crate::app::share::options::{Contents, FigureChoices, ShareTab};
 use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Method, Snippet, height_for};
 use crate::app::share::standalone::StandaloneFile;
 use crate::app::state::App;
+use crate::app::state::ShownScenario;
 use leaseline_draw::Placement;
+use leaseline_draw::Shared;
 use leaseline_draw::figure::FigureFile;
 use leaseline_engine::scenario::link::{self, LinkError};
 use leaseline_engine::scenario::{Document, Errors, ViewMode};
@@ -163,6 +165,15 @@ impl App {
         figure.options = self.panels.layout.share.figure.apply(figure.options);
         figure.options.view = Some(self.settings.view);
         Ok(figure)
+    }
+
+    /// Returns the run of [`Self::shared_figure`], which may end sooner than the one on display.
+    pub(crate) fn figure_run(&self, figure: &FigureFile) -> Shared<ShownScenario> {
+        let scenario = figure.scenario();
+        let is_fitted = scenario.until != self.scenario().until;
+        let fitted =
+            is_fitted.then(|| ShownScenario::new(Rc::new(scenario.clone())).ok()).flatten();
+        fitted.map_or_else(|| self.shown().clone(), Shared::new)
     }
 
     /// Returns the name of the file of [`Self::shared_figure`].

@@ -249,6 +249,8 @@ fn reopening_the_editor_restores_unapplied_text() {
     app.apply(Command::CloseText);
     app.apply(Command::SelectScenario("any-ttl".to_owned()));
     app.apply(Command::OpenText);
+    assert_eq!(app.panels.text.as_ref().expect("editor is open").text, text);
+    app.apply(Command::DiscardText);
     assert!(
         app.panels.text.as_ref().expect("editor is open").text.contains("No TTL is long enough"),
         "the editor shows the new scenario"

@@ -41,7 +41,7 @@ pub(super) fn preview(share: &Share) -> Html {
         Ok(figure) => figure,
         Err(errors) => return html! { <p class="warnings">{ errors.to_string() }</p> },
     };
-    let picture = figure.picture(share.app.shown().run());
+    let picture = figure.picture(share.app.figure_run(&figure).run());
     let problem = match &picture {
         Ok(picture) => figure.width().ok().and_then(|width| width.warning(&picture.scene)),
         Err(error) => Some(error.to_string()),
@@ -181,7 +181,7 @@ impl Download {
     fn button(self, share: &Share, label: &'static str) -> Html {
         let Self { figure, name, format, is_story } = self;
         let disabled = figure.width().is_err();
-        let shown = share.app.shown().clone();
+        let shown = share.app.figure_run(&figure);
         let onclick = move |_| {
             let stem = file_stem(&name).to_owned();
             if is_story {

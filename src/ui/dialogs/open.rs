@@ -2,9 +2,10 @@
 
 use crate::app::command::Command;
 use crate::app::describe::typeset;
+use crate::app::state::saved::{MAX_SAVED, SavedScenario};
 use crate::ui::widgets::{CLOSE_BUTTON_ID, Icon, click, dialog, icon};
 use crate::web;
-use crate::web::saved::{self, MAX_SAVED, SavedScenario};
+use crate::web::storage::SAVED_WORK;
 use js_sys::Date;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
@@ -21,31 +22,31 @@ pub(crate) struct Props {
 pub(crate) fn OpenDialog(Props { onpick, close, dispatch }: &Props) -> Html {
     // Setting this renders the list anew.
     let deleted = use_state(|| None::<SavedScenario>);
-    let saved = saved::list();
+    let saved = SAVED_WORK.list();
     let note = if saved.is_empty() {
         "This browser has none.".to_owned()
     } else {
-        format!("This browser keeps the last {MAX_SAVED} that you edited.")
+        format!("This browser keeps {MAX_SAVED}. Examples that you have not renamed go first.")
     };
 
     let undo = deleted.as_ref().cloned().map(|entry| {
         let deleted = deleted.setter();
         move |_| {
-            if saved::insert(&entry) {
+            if SAVED_WORK.insert(&entry) {
                 deleted.set(None);
                 keep_focus();
             }
         }
     });
     let row = |entry: SavedScenario| {
-        let SavedScenario { title, detail, time, draft } = entry.clone();
+        let SavedScenario { title, detail, time, draft, .. } = entry.clone();
         // The locale "default" is the reader's own.
         let time = Date::new(&JsValue::from_f64(time));
         let time = String::from(time.to_locale_string("default", &JsValue::UNDEFINED));
         let open = click(dispatch, Command::OpenSaved(Box::new(draft)));
         let deleted = deleted.setter();
         let delete = move |_| {
-            saved::delete(&entry.draft);
+            SAVED_WORK.delete(&entry);
             deleted.set(Some(entry.clone()));
             keep_focus();
         };

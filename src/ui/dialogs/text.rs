@@ -15,16 +15,18 @@ pub(crate) const TEXT_FIELD_ID: &str = "source-text";
 #[derive(PartialEq)]
 pub(crate) struct TextEditorProps {
     pub source: SourceText,
+    /// How the text differs from the timeline, if it does.
+    pub status: Option<&'static str>,
     pub dispatch: Callback<Command>,
 }
 
 /// Renders the editor and its error list.
-pub(crate) fn text_editor(TextEditorProps { source, dispatch }: &TextEditorProps) -> Html {
+pub(crate) fn text_editor(TextEditorProps { source, status, dispatch }: &TextEditorProps) -> Html {
     let SourceText { text, problems } = source;
     let oninput = dispatch.reform(|event: InputEvent| {
         Command::CheckText(event.target_unchecked_into::<HtmlTextAreaElement>().value())
     });
-    let show = click(dispatch, Command::Load(text.clone()));
+    let show = click(dispatch, Command::RunText);
 
     html! {
         <section class="text-card" aria-label="Scenario as text" data-testid="text">
@@ -46,6 +48,11 @@ pub(crate) fn text_editor(TextEditorProps { source, dispatch }: &TextEditorProps
             <p class="row">
                 <button type="button" class="button" disabled={!problems.is_empty()} onclick={show}
                     data-testid="text-show">{ "Run it" }</button>
+                if let Some(status) = status {
+                    <span class="grow" role="status" data-testid="text-status">{ *status }</span>
+                    <button type="button" class="button" data-testid="text-discard"
+                        onclick={click(dispatch, Command::DiscardText)}>{ "Discard it" }</button>
+                }
             </p>
         </section>
     }
@@ -62,7 +69,7 @@ fn exercise_guide() -> Html {
         entry("say", "What students should change and achieve."),
         entry(
             "expect",
-            "The goal, such as \"verdict\": \"violated\", \"stale_writes_accepted\": 0 or \
+            "The goal, such as \"verdict\": \"harmful\", \"stale_writes_accepted\": 0 or \
              \"protected\": true.",
         ),
         entry(

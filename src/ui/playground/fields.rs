@@ -1,12 +1,13 @@
 //! The inputs that the popovers and the code panel share.
 
 use crate::app::command::Command;
+use crate::app::describe;
 use crate::app::edit::tab::Tab;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::panels::FieldError;
 use crate::app::state::App;
 use crate::ui::widgets::{focused_text, input_text, restore_on_blur};
-use leaseline_engine::sim::time::Duration;
+use leaseline_engine::sim::time::{Duration, Offset};
 use serde_json::Value;
 use yew::prelude::*;
 
@@ -149,5 +150,24 @@ pub(super) fn amount_field(input: Input, path: Path, dispatch: &Callback<Command
     input.render(dispatch, move |text| {
         let amount: i64 = text.parse().or(Err("a whole number"))?;
         Ok(Edit::Value(path.clone(), ValueEdit::Put(Value::from(amount))))
+    })
+}
+
+/// Renders an input for the seconds at `path`, which may be negative.
+pub(super) fn offset_field(
+    label: &'static str,
+    testid: &'static str,
+    by: Offset,
+    path: Path,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let sign = if by.micros() < 0 { "-" } else { "" };
+    let seconds = describe::format_seconds(Duration::from_micros(by.micros().unsigned_abs()));
+    let input = Input { unit: Some("s"), ..Input::new(label, testid, format!("{sign}{seconds}")) };
+    input.render(dispatch, move |text| {
+        let sign = if text.starts_with(['-', '−']) { "-" } else { "" };
+        let size = describe::parse_duration_input(text.trim_start_matches(['+', '-', '−']))
+            .or(Err("seconds, such as 5 or -5"))?;
+        Ok(Edit::Value(path.clone(), ValueEdit::Put(format!("{sign}{size}").into())))
     })
 }

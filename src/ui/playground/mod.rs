@@ -25,8 +25,7 @@ use crate::ui::context::PageContext;
 use crate::ui::report::worst_case_bar;
 use crate::ui::teacher::exercise_bar;
 use crate::ui::timeline::Stage;
-use crate::ui::widgets::click;
-use crate::web::session;
+use crate::ui::widgets::{click, unsaved_warning};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use popover::Popover;
@@ -60,7 +59,9 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
                 <div class="run">{ editor(app, context) }{ notices(settled, dispatch) }</div>
                 { column::column(app, context) }
             </section>
-            if let Some(text) = &app.panels.text { { source::source_sheet(text, dispatch) } }
+            if let Some(text) = &app.panels.text {
+                { source::source_sheet(text, app.text_status(), dispatch) }
+            }
         </main>
     }
 }
@@ -70,13 +71,8 @@ fn notices(app: &App, dispatch: &Callback<Command>) -> Html {
     html! {
         <div class="below">
             { cut_off_notice(app, dispatch) }
-            if app.document.is_edited() && session::is_unsaved() {
-                <p class="warnings" role="alert" data-testid="unsaved">
-                    { "This browser or frame does not let Leaseline store your changes. To keep \
-                       them, choose Save as JSON in the ⋯ menu, or copy a link with Share." }
-                </p>
-            }
-            { warnings(app) }
+            { unsaved_warning(app) }
+            { code::client::clock_offer(app, dispatch).unwrap_or_else(|| warnings(app)) }
         </div>
     }
 }
@@ -139,7 +135,7 @@ pub(super) fn warnings(app: &App) -> Html {
             <details class="warnings" data-testid="warnings" open={!app.document.is_edited()}>
                 <summary>{ format!("Notes on the settings ({})", warnings.len()) }</summary>
                 for warning in warnings {
-                    <p title={warning.path.clone()}>{ warning_text(app.scenario(), warning) }</p>
+                    <p title={warning.to_string()}>{ warning_text(app.scenario(), warning) }</p>
                 }
             </details>
         }

@@ -7,8 +7,12 @@ use crate::ui::widgets::{click, close_button};
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
-pub(super) fn source_sheet(source: &SourceText, dispatch: &Callback<Command>) -> Html {
-    let props = TextEditorProps { source: source.clone(), dispatch: dispatch.clone() };
+pub(super) fn source_sheet(
+    source: &SourceText,
+    status: Option<&'static str>,
+    dispatch: &Callback<Command>,
+) -> Html {
+    let props = TextEditorProps { source: source.clone(), status, dispatch: dispatch.clone() };
     let close = dispatch.reform(|()| Command::CloseText);
     let onkeydown = move |event: KeyboardEvent| {
         if event.key() == "Escape" {

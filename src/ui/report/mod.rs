@@ -18,6 +18,7 @@ use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::context::PageContext;
 use crate::ui::explorer::ShownReport;
+use crate::ui::widgets::unsaved_warning;
 use crate::ui::widgets::with_code;
 use crate::web;
 use leaseline_design::assessment::DesignReport;
@@ -53,6 +54,7 @@ pub(super) fn report(app: &App, context: &PageContext) -> Html {
             <h1 class="hidden">{ "Check my design" }</h1>
             <form::DesignColumn app={settled.clone()} {dispatch} />
             <div class="findings-column" aria-busy={is_busy.to_string()} data-testid="results">
+                { unsaved_warning(settled) }
                 { worst_case_bar(settled, dispatch) }
                 { answer::cards(reports, explorer.retry.as_ref(), app.settings.edit) }
                 { body }

@@ -64,6 +64,7 @@ pub(super) fn use_popstate(dispatch: &Callback<Command>) {
     use_window_event("popstate", move |_: &Event| {
         // An entry that the page has shown before holds a draft. A new one has only its URL.
         if let Some(draft) = web::session::entry_draft() {
+            let draft = web::storage::SAVED_WORK.with_later_edits(draft);
             dispatch.emit(Command::OpenDraft(Box::new(draft)));
         } else if let Some(link) = web::url::parse().link {
             dispatch.emit(Command::OpenLink(link));
@@ -236,14 +237,12 @@ pub(super) fn use_media_query(query: &'static str) -> bool {
     *matches
 }
 
-/// Returns the scenario as a file, which is encoded again only when it changes. An open text editor
-/// has the latest state.
+/// Returns the scenario as a file, which is encoded again only when it changes.
 #[hook]
 pub(super) fn use_scenario_file(app: &App) -> ScenarioFile {
-    let typed = app.panels.text.as_ref().map(|source| source.text.clone());
-    let file = use_memo((app.document.version().clone(), typed), |(version, typed)| ScenarioFile {
+    let file = use_memo(app.document.version().clone(), |version| ScenarioFile {
         name: format!("{}.json", version.file_name()).into(),
-        url: web::json_url(&typed.clone().unwrap_or_else(|| version.text())).into(),
+        url: web::json_url(&version.text()).into(),
     });
     ScenarioFile::clone(&file)
 }

@@ -98,8 +98,13 @@ fn document_items(props: &HeaderProps) -> Html {
 fn sharing_items(props: &HeaderProps) -> Html {
     let app = &props.app;
     let ScenarioFile { name, url } = &props.file;
-    // Unlike a button, a link cannot close the menu by itself.
-    let onclick = |_| {
+    let saved_app = app.clone();
+    let dispatch = props.dispatch.clone();
+    let onclick = move |_| {
+        if let Some(caveat) = saved_app.file_caveat() {
+            dispatch.emit(Command::ShowNotice(caveat));
+        }
+        // Unlike a button, a link cannot close the menu by itself.
         if let Some(menu) = web::find_by_id("more-menu") {
             web::ok_or_log("close the menu", menu.unchecked_into::<HtmlElement>().hide_popover());
         }

@@ -1,7 +1,7 @@
 //! Holds the application state and dispatches commands to it.
 
 use crate::app::command::Command;
-use crate::app::state::{App, Navigation, WorkChange};
+use crate::app::state::{App, Navigation};
 use crate::ui::pending::Pending;
 use crate::web::session;
 use leaseline_draw::Shared;
@@ -50,6 +50,7 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
         session::save_progress(&app);
     }
 
+    session::save_work(previous, &command, &mut app);
     let app = Shared::new(app);
     let navigation = if is_back_or_forward {
         Some(Navigation::Replace)
@@ -58,9 +59,6 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
     };
     if let Some(navigation) = navigation {
         session::save(&app, navigation);
-    }
-    if let Some(change) = WorkChange::between(previous, &command, &app) {
-        session::save_work(change);
     }
     app
 }

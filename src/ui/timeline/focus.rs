@@ -1,6 +1,6 @@
 //! Keeps the focus and a drag meaningful when elements appear or disappear.
 
-use super::element::selector;
+use super::element::{FocusedHandle, handle_of, selector};
 use super::pointer::StageState;
 use crate::web;
 use leaseline_draw::view::interaction::gesture::{Part, TimelineItem};
@@ -10,24 +10,42 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Refocuses the timeline when a zoom or an edit removes the focused element, so that keys keep
-/// working. The caller must store the focused element in the returned cell.
+/// The element that got the focus last.
+#[derive(Clone)]
+pub(super) struct Focused {
+    element: Element,
+    /// What it stood for at the time. A render can reuse it for another handle.
+    handle: Option<FocusedHandle>,
+}
+
+impl Focused {
+    pub(super) fn new(element: Element) -> Self {
+        Self { handle: handle_of(&element), element }
+    }
+}
+
+/// Keeps the focus on its handle when a zoom or an edit removes or reuses the focused element, or
+/// else gives it to the timeline, so that keys keep working. The caller must fill the returned cell.
 #[hook]
 pub(super) fn use_focus_recovery(
     node: &NodeRef,
     scene: &Rc<Scene>,
-) -> Rc<RefCell<Option<Element>>> {
-    let focused = use_mut_ref(|| None::<Element>);
+) -> Rc<RefCell<Option<Focused>>> {
+    let focused = use_mut_ref(|| None::<Focused>);
     let last_focused = focused.clone();
     let node = node.clone();
-    use_effect_with(scene.clone(), move |_| {
-        let is_detached =
-            last_focused.borrow().as_ref().is_some_and(|element| !element.is_connected());
-        if is_detached
-            && is_focus_lost()
-            && let Some(stage) = node.cast::<Element>()
-        {
-            web::focus(&stage);
+    use_effect_with(scene.clone(), move |scene| {
+        let Some(Focused { element, handle }) = last_focused.borrow().clone() else { return };
+        let Some(stage) = node.cast::<Element>() else { return };
+        let is_removed = !element.is_connected() && is_focus_lost();
+        let is_reused =
+            web::active_element().as_ref() == Some(&element) && handle_of(&element) != handle;
+        if is_removed || is_reused {
+            let successor = || {
+                let FocusedHandle::TimelineItem(item, part) = handle? else { return None };
+                web::find_in(&stage, &selector(scene, PointerTarget::Item(item, part))?)
+            };
+            web::focus_closest(successor().as_ref().unwrap_or(&stage));
         }
     });
     focused

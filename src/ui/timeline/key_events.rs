@@ -6,6 +6,7 @@
 
 use crate::app::command::Command;
 use crate::app::direction::Direction;
+use crate::app::document::series::KeyPress;
 use crate::app::edit::selection::{Selection, gesture_edit};
 use crate::app::edit::{Edit, Insertion};
 use crate::ui::timeline::causal_links::next_mark;
@@ -14,6 +15,7 @@ use crate::ui::timeline::element::{FocusedHandle, handle_of, lane_line, lane_nam
 use crate::ui::timeline::keys::{Key, item_key, knob_key, playhead_key, timeline_key};
 use crate::ui::timeline::pointer::StageState;
 use crate::web;
+use leaseline_draw::view::interaction::gesture::Part;
 use leaseline_draw::view::{Folding, Stroke, snap};
 use leaseline_engine::sim::id::ProcessId;
 use web_sys::Element;
@@ -53,6 +55,7 @@ impl StageState {
         let edit = match (self.knob(target), handle_of(target)) {
             (Some(knob), _) => knob_key(key, knob).map(|slider| Edit::Sliders(vec![slider])),
             (None, Some(FocusedHandle::TimelineItem(item, part))) if self.can_edit_items() => {
+                let part = if matches!(key.name.as_str(), "[" | "]") { Part::End } else { part };
                 let change = self
                     .surface()
                     .grip(item, part)
@@ -64,7 +67,8 @@ impl StageState {
         };
 
         let Some(edit) = edit else { return false };
-        Drag::nudge(&self.drag, edit, self.props.dispatch.clone());
+        let press = KeyPress { name: key.name.clone(), shift: key.shift };
+        Drag::nudge(&self.drag, edit, press, self.props.dispatch.clone());
         true
     }
 

@@ -263,7 +263,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     use_new_item_focus(&node, before_drag.as_ref().unwrap_or(&scene), is_whole_run);
     let follow_focus = stage.callback(StageState::follow_focus);
     let onfocusin = Callback::from(move |event: FocusEvent| {
-        *focused.borrow_mut() = event.target_dyn_into();
+        *focused.borrow_mut() = event.target_dyn_into().map(focus::Focused::new);
         follow_focus.emit(event.into());
     });
     use_gesture_cleanup(&stage);

@@ -23,7 +23,7 @@ pub(crate) use field::{
 pub(crate) use filter::event_filter;
 pub(crate) use icon::{Icon, icon, logo, rating_icon, verdict_glyph};
 pub(crate) use menu::{Choice, compact_menu, keyword_menu, menu, view_menu};
-pub(crate) use notice::{RELOAD_ADVICE, notice_bar};
+pub(crate) use notice::{RELOAD_ADVICE, notice_bar, unsaved_warning};
 pub(crate) use playback::{
     CurrentEventProps, PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT, caption, current_event,
     play_button, playback_controls, step_buttons, view_controls,

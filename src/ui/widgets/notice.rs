@@ -1,6 +1,8 @@
 //! Notices that the user can dismiss.
 
+use crate::app::state::App;
 use crate::ui::widgets::{Icon, icon};
+use crate::web::session;
 use yew::prelude::*;
 
 /// What to do if a part of the site cannot be loaded. An upgrade removes the files that an open tab
@@ -17,5 +19,17 @@ pub(crate) fn notice_bar(text: &str, ondismiss: Callback<MouseEvent>) -> Html {
                 { icon(Icon::CLOSE) }
             </button>
         </div>
+    }
+}
+
+/// Renders a warning if the user has changes that the browser refuses to store.
+pub(crate) fn unsaved_warning(app: &App) -> Html {
+    html! {
+        if app.document.is_edited() && session::is_unsaved() {
+            <p class="warnings" role="alert" data-testid="unsaved">
+                { "This browser or frame does not let Leaseline store your changes. To keep \
+                   them, choose Save as JSON in the ⋯ menu, or copy a link with Share." }
+            </p>
+        }
     }
 }

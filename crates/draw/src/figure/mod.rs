@@ -76,6 +76,11 @@ impl FigureFile {
         Ok(Self { options, file: print(&scenario), scenario })
     }
 
+    /// Returns the scenario that the figure shows.
+    pub fn scenario(&self) -> &Scenario {
+        &self.scenario
+    }
+
     /// Returns the title, which may be empty.
     pub fn title(&self) -> &str {
         &self.scenario.title

@@ -59,8 +59,7 @@ pub use geometry::shape::{
     Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject,
 };
 pub use geometry::size::MIN_SLANT;
-pub(crate) use geometry::story_range::picture_range;
-pub use geometry::story_range::{last_event, story_range};
+pub use geometry::story_range::{last_event, picture_range, story_range};
 pub use interaction::strip::Strip;
 pub use scene::stroke::Stroke;
 pub use scene::target::{Pointer, PointerTarget};

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::{Run, compile};
 use crate::scenario::{Fault, Scenario};
+use crate::sim::id::ProcessId;
 use crate::sim::protocol::Note;
 use crate::sim::time::{HORIZON, Instant};
 
@@ -15,6 +16,8 @@ use crate::sim::time::{HORIZON, Instant};
 pub struct Extent {
     until: Option<Instant>,
     is_cut_off: bool,
+    /// The number of clients that have neither finished nor gone down for good.
+    active_count: usize,
     /// The latest end of a pause, a fault or a write, in microseconds.
     last_end: Option<u64>,
 }
@@ -36,6 +39,7 @@ impl Extent {
         Self {
             until: scenario.until,
             is_cut_off: run.report.cut_off_clause.is_some(),
+            active_count: active_count(run),
             last_end: pause_ends.chain(fault_ends).chain(write_ends).max().map(Instant::micros),
         }
     }
@@ -55,6 +59,14 @@ impl Extent {
             return Some(longer);
         }
 
+        // A client may also have nothing left but to notice its loss and quit.
+        let open_ended = Scenario { until: None, ..edited.clone() };
+        if after.active_count > self.active_count
+            && open_ended.run().is_ok_and(|longer| active_count(&longer) < after.active_count)
+        {
+            return Some(open_ended);
+        }
+
         // Otherwise, extend it only if the edit has moved something to or past the end.
         let last_end = Instant::from_micros(after.last_end?);
         if last_end < until || after.last_end <= self.last_end {
@@ -62,7 +74,6 @@ impl Extent {
         }
 
         // Prefer a run without `until`, because its axis shrinks again when the pause does.
-        let open_ended = Scenario { until: None, ..edited.clone() };
         if !self.is_cut_off && runs_past(&open_ended, last_end) {
             return Some(open_ended);
         }
@@ -82,6 +93,15 @@ impl Scenario {
             [None, Some(doubled)].into_iter().map(|until| Self { until, ..self.clone() });
         copies.find(|copy| runs_past(copy, end))
     }
+}
+
+fn active_count(run: &Run) -> usize {
+    let history = &run.report.history;
+    let is_active = |client: &ProcessId| {
+        history.clients[client.index()].program_end.is_none()
+            && history.outages_of(*client).all(|outage| outage.has_ended)
+    };
+    run.plan.run_info.clients().filter(is_active).count()
 }
 
 /// Returns whether a scenario is valid and its run ends after `at`.

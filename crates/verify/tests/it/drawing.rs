@@ -267,9 +267,8 @@ fn labels_keep_off_leader_lines_and_the_lines_of_clients() {
 }
 
 #[test]
-fn a_strip_has_bars_with_words_or_else_one_sentence() {
+fn a_strip_has_bars_with_words() {
     let layout = Layout { steady: true, has_table: true, ..Layout::full(1000) };
-    let mut sentence_count = 0;
     for seed in 0..cases(40) {
         let scenario = crowded_run(seed);
         let run = scenario.explain().unwrap();
@@ -282,10 +281,7 @@ fn a_strip_has_bars_with_words_or_else_one_sentence() {
         let empty = Strip::empty(&scenario);
         assert_eq!(scene.frame.size, draw(&empty).frame.size, "seed {seed}");
 
-        let has_sentence = texts(&scene).iter().any(|text| text.contains("no difference"));
-        sentence_count += usize::from(has_sentence);
         let Some(area) = scene.strip_area else { continue };
-        assert!(!has_sentence, "seed {seed}");
         let labels: Vec<_> = scene.labels().filter(|it| area.covers(it.area())).collect();
         assert!(labels.iter().all(|it| it.text.contains(char::is_alphabetic)), "seed {seed}");
         for shape in scene.shapes() {
@@ -297,5 +293,4 @@ fn a_strip_has_bars_with_words_or_else_one_sentence() {
             }
         }
     }
-    assert!(sentence_count > 0);
 }

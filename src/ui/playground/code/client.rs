@@ -3,16 +3,19 @@
 use crate::app::code::{RuleLine, RuleSetting, peers, reaction_label};
 use crate::app::command::Command;
 use crate::app::describe::{self, PPM_PER_PERCENT};
+use crate::app::edit::experiment::Experiment;
+use crate::app::edit::experiment::make_clock_matter;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::{Tab, process_name};
 use crate::app::edit::{ClientEdit, Edit, Moment, NewStep, ValueEdit};
 use crate::app::state::App;
+use crate::ui::playground::fields::offset_field;
 use crate::ui::playground::fields::{Fields, Input, name_field};
 use crate::ui::playground::inspector::moment;
-use crate::ui::widgets::{Icon, TimeField, click, icon, keyword_menu, time_field};
+use crate::ui::widgets::{self, Icon, TimeField, click, icon, keyword_menu, time_field};
 use crate::web;
 use leaseline_engine::scenario::Keyword;
-use leaseline_engine::sim::protocol::{ClockKind, InFlight};
+use leaseline_engine::sim::protocol::{ClockKind, CountedFrom, InFlight};
 use leaseline_engine::sim::time::Duration;
 use yew::prelude::*;
 
@@ -72,6 +75,16 @@ impl ClientEditor {
         keyword_menu(label, key, current, |option| name(option).to_owned(), choose)
     }
 
+    pub(in crate::ui::playground) fn switch(
+        &self,
+        label: &'static str,
+        testid: &'static str,
+        experiment: Experiment,
+    ) -> Html {
+        let onclick = click(&self.dispatch, Command::Edit(self.edit(experiment.toggle)));
+        widgets::toggle(label, testid, experiment.is_on, onclick)
+    }
+
     /// Renders the choice of the clock that times the lease.
     pub(in crate::ui::playground) fn clock_menu(&self, app: &App) -> Html {
         let current = app.shown().plan().clients[self.client].lease.deadline.deadline_clock;
@@ -109,31 +122,68 @@ impl ClientEditor {
     }
 }
 
+/// Renders the one change that makes a client's wrong clock matter, unless it already does.
+pub(in crate::ui::playground) fn clock_offer(
+    app: &App,
+    dispatch: &Callback<Command>,
+) -> Option<Html> {
+    let offer = |client| {
+        let edit = make_clock_matter(app.shown(), client)?;
+        let edit = ClientEditor::new(app, client, dispatch).edit(edit);
+        let name = process_name(app.scenario(), client);
+        Some(html! {
+            <p class="cut-off">
+                <span>{ format!("Nothing depends on {name}’s clock yet.") }</span>
+                <button type="button" class="button" data-testid="use-clock"
+                    onclick={click(dispatch, Command::Edit(edit))}>
+                    { "Stop before expiry, by this clock" }
+                </button>
+            </p>
+        })
+    };
+    let has_warnings = app.settings.edit && !app.shown().run().warnings.is_empty();
+    (0..app.scenario().clients.len()).filter(|_| has_warnings).find_map(offer)
+}
+
 #[derive(PartialEq)]
 pub(super) struct RulesProps {
     pub lines: Vec<RuleLine>,
     /// `None` if the code is read-only.
     pub editor: Option<ClientEditor>,
+    pub stop_before_expiry: Option<Experiment>,
 }
 
 /// Renders the lines below a client's steps.
-pub(super) fn rules(RulesProps { lines, editor }: &RulesProps) -> Html {
+pub(super) fn rules(RulesProps { lines, editor, stop_before_expiry }: &RulesProps) -> Html {
     let code = |line: &RuleLine| match (editor, line.setting) {
         (Some(editor), Some(setting)) => {
             html! { <>{ &line.head }{ editor.setting(setting) }{ &line.tail }</> }
         }
         _ => line.text().into(),
     };
+    let switch = editor.as_ref().zip(stop_before_expiry.clone()).map(|(editor, experiment)| {
+        html! { <li>{ editor.switch("Stop before expiry", "stop-before-expiry", experiment) }</li> }
+    });
+    let item = |line: &RuleLine| {
+        // Only the switch brings a deadline into use, so that a margin may be 0.
+        let is_margin = matches!(line.setting, Some(RuleSetting::Margin(_)));
+        html! {
+            <>
+                if is_margin { { switch.clone() } }
+                if !line.is_off() || (editor.is_some() && !is_margin) {
+                    <li class={classes!("code-line", line.is_off().then_some("is-idle"))}>
+                        <div>
+                            <code translate="no">{ code(line) }</code>
+                            <span class="line-note">{ line.note.text() }</span>
+                        </div>
+                    </li>
+                }
+            </>
+        }
+    };
     html! {
         <ul class="code-lines rules" aria-label="Rules" data-testid="rules">
-            for line in lines.iter().filter(|line| editor.is_some() || !line.is_off()) {
-                <li class={classes!("code-line", line.is_off().then_some("is-idle"))}>
-                    <div>
-                        <code translate="no">{ code(line) }</code>
-                        <span class="line-note">{ line.note.text() }</span>
-                    </div>
-                </li>
-            }
+            { for lines.iter().map(item) }
         </ul>
     }
 }
@@ -224,12 +274,31 @@ fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Field
     let more = [
         editor.duration("retry_every", retry),
         editor.clock_menu(app),
+        editor.menu("Counts it from", "counted_from", lease.deadline.counted_from, |start| {
+            match start {
+                CountedFrom::Request => "its request",
+                CountedFrom::FirstRequest => "its first request",
+                CountedFrom::Reply => "the response",
+                CountedFrom::Renewal => "its next renewal",
+                CountedFrom::Timestamp => "the lock’s timestamp",
+            }
+        }),
         editor.menu("Work after a loss", "in_flight", lease.loss.in_flight, |work| match work {
             InFlight::Finish => "finish it",
             InFlight::Cancel => "cancel it",
         }),
     ];
-    Fields { usual: speed_field(app, dispatch, client), more: Html::from_iter(more) }
+
+    let scenario = app.scenario();
+    let path = Tab::Process(client).path(scenario).key("clock").key("offset");
+    let offset = scenario.clients[client].clock.offset.unwrap_or_default();
+    let usual = html! {
+        <>
+            { speed_field(app, dispatch, client) }
+            { offset_field("It is ahead (+) or behind (−) by", "clock-offset", offset, path, dispatch) }
+        </>
+    };
+    Fields { usual, more: Html::from_iter(more) }
 }
 
 /// Renders the input for the speed of a client's or replica's clock, in percent of true time.

@@ -15,6 +15,7 @@ use super::fields::{Fields, more_fields};
 use crate::app::command::Command;
 use crate::app::describe;
 use crate::app::direction::{Direction, neighbor_index};
+use crate::app::edit::experiment::Experiment;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::Tab;
 use crate::app::state::App;
@@ -88,6 +89,7 @@ pub(super) fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
             let rules = client::RulesProps {
                 lines: app.rule_lines(client),
                 editor: app.can_edit_code().then(|| editor.clone()),
+                stop_before_expiry: Experiment::stop_before_expiry(settled.shown(), client),
             };
             html! {
                 <>

@@ -2,16 +2,15 @@
 
 use super::{Fields, moment, put_duration};
 use crate::app::command::Command;
-use crate::app::describe;
 use crate::app::edit::selection::Selection;
-use crate::app::edit::{Edit, FaultEdit, Moment, Path, Period, ValueEdit};
+use crate::app::edit::{Edit, FaultEdit, Moment, Period};
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::ui::playground::code::client::ClientEditor;
-use crate::ui::playground::fields::{Input, text_field};
+use crate::ui::playground::fields::offset_field;
+use crate::ui::playground::fields::text_field;
 use crate::ui::widgets::{TimeField, click, time_field, toggle};
 use leaseline_engine::scenario::{Fault, print};
-use leaseline_engine::sim::time::{Duration, Offset};
 use leaseline_engine::trace::FaultInfo;
 use yew::prelude::*;
 
@@ -67,23 +66,11 @@ fn size_field(app: &App, dispatch: &Callback<Command>, index: usize) -> Html {
             let field = TimeField::new("messages take", "fault-size", Some(one_way));
             time_field(field, put_duration(dispatch, path.key("slow").key("one_way")), dispatch)
         }
-        Fault::Service { by: Some(by), .. } => jump_field(by, path.key("by"), dispatch),
+        Fault::Service { by: Some(by), .. } => {
+            offset_field("by", "jump-by", by, path.key("by"), dispatch)
+        }
         _ => Html::default(),
     }
-}
-
-/// Renders the input for the size of a clock jump, which is negative for a jump back.
-fn jump_field(by: Offset, path: Path, dispatch: &Callback<Command>) -> Html {
-    let sign = if by.micros() < 0 { "-" } else { "" };
-    let seconds = describe::format_seconds(Duration::from_micros(by.micros().unsigned_abs()));
-    let input =
-        Input { unit: Some("s"), ..Input::new("by", "jump-by", format!("{sign}{seconds}")) };
-    input.render(dispatch, move |text| {
-        let sign = if text.starts_with(['-', '−']) { "-" } else { "" };
-        let size = describe::parse_duration_input(text.trim_start_matches(['+', '-', '−']))
-            .or(Err("seconds, such as 5 or -5"))?;
-        Ok(Edit::Value(path.clone(), ValueEdit::Put(format!("{sign}{size}").into())))
-    })
 }
 
 /// Renders the choice between a crash and a clean shutdown, if the fault can be either.
@@ -126,7 +113,7 @@ pub(super) fn clock_jump_fields(
     let usual = html! {
         <>
             { text_field(app, dispatch, "at", "jump-at", path.key("at"), at) }
-            { jump_field(by, path.key("by"), dispatch) }
+            { offset_field("by", "jump-by", by, path.key("by"), dispatch) }
             if scenario.group.is_none() {
                 <span class="line-break" />
                 { ClientEditor::new(app, client, dispatch).clock_menu(app) }

@@ -63,15 +63,12 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
 /// Renders the changes to its client's program that a write offers.
 fn experiments(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Html {
     let editor = ClientEditor::new(app, message.client.index(), dispatch);
-    let switch = |label, testid, Experiment { is_on, toggle: edit }| {
-        toggle(label, testid, is_on, click(dispatch, Command::Edit(editor.edit(edit))))
-    };
     let check = Experiment::check_first(app.shown(), message);
     let start_over = Experiment::start_over(app.shown(), message);
     html! {
         <>
-            { check.map(|it| switch("Check the lease first", "check-first", it)) }
-            { start_over.map(|it| switch("Start over if rejected", "start-over", it)) }
+            { check.map(|it| editor.switch("Check the lease first", "check-first", it)) }
+            { start_over.map(|it| editor.switch("Start over if rejected", "start-over", it)) }
         </>
     }
 }

@@ -19,7 +19,7 @@ pub fn story_range(run: &Run) -> TimeRange {
 }
 
 /// Returns the [`story_range`] for a picture, on which nobody will draw a pause.
-pub(crate) fn picture_range(run: &Run) -> TimeRange {
+pub fn picture_range(run: &Run) -> TimeRange {
     let needs_room = false;
     fit_range(run, needs_room)
 }

@@ -327,7 +327,7 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
     let ignored = with_lease(r#""renew_deadline": "5s", "loss_detection": "reply""#);
     assert_eq!(ignored.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
     let warning = "clients[0].lease.renew_deadline: has no effect: the client never checks its \
-        deadline; set loss_detection to \"deadline\" or add a local check";
+        deadline";
     assert_eq!(texts(&ignored.warnings), [warning]);
 
     let neither = with_lease(r#""safety_margin": "0s""#);

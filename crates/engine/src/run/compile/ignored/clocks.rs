@@ -176,14 +176,14 @@ impl ClockUsage<'_> {
             return None;
         }
 
-        // The offset is unused. Name the setting that is closest to changing that.
+        // The offset is unused. Name the reason that is easiest to change.
         let why_unused = self.why_deadline_start_is_unused(client);
         if deadline.counted_from == CountedFrom::Timestamp {
             why_unused
         } else if why_unused.is_none() {
-            Some("the client only measures durations; set counted_from to \"timestamp\"")
+            Some("the client only measures durations")
         } else {
-            Some("only the lock service reads a clock; set its stamped_by to \"client\"")
+            Some("only the lock service reads a clock")
         }
     }
 

@@ -26,10 +26,10 @@ use crate::sim::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";
-const NEVER_DETECTS_LOSS: &str = "the client never detects a loss; set loss_detection";
+const NEVER_DETECTS_LOSS: &str = "the client never detects a loss";
 const NEVER_IN_DOUBT: &str = "the lease is never in doubt; set doubt_timeout";
 const NEVER_RENEWS: &str = "the client never renews; set renew_every";
-const NO_DEADLINE: &str = "the client has no deadline; set renew_deadline";
+const NO_DEADLINE: &str = "the client has no deadline";
 pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
 pub(super) const NO_TTL: &str = "the lease has no TTL";
 pub(super) const RETRIES_AT_EXPIRY: &str =
@@ -290,7 +290,7 @@ impl<'a> LeaseUsage<'a> {
         Some(match key {
             "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
             "safety_margin" if !self.lease.ttl_sets_deadline() => {
-                "the TTL sets no deadline for this client; set grace_period to \"0s\""
+                "the TTL sets no deadline for this client"
             }
             "poll_interval" | "counted_from" | "deadline_clock" if !self.lease.has_deadline() => {
                 NO_DEADLINE
@@ -298,10 +298,7 @@ impl<'a> LeaseUsage<'a> {
             "poll_interval" if !self.lease.has_deadline_timer() => {
                 "loss_detection is not \"deadline\" or \"event\""
             }
-            _ if !self.behavior.consults_deadline => {
-                "the client never checks its deadline; set loss_detection to \"deadline\" or add a \
-                 local check"
-            }
+            _ if !self.behavior.consults_deadline => "the client never checks its deadline",
             _ => return None,
         })
     }
