@@ -85,6 +85,10 @@ impl Series {
         let origin = &self.origin;
         let scenario = &origin.scenario;
         match edit {
+            // A field shows 0 for a clock offset that the scenario leaves out.
+            Edit::Value(path, ValueEdit::Put(value)) if path.label() == "offset" => {
+                *value == "0s" && path.get(&serde_json::json!(**scenario)).is_none()
+            }
             Edit::Ttl(ttl) => origin.ttl() == *ttl,
             Edit::System(system) => scenario.service.system == *system,
             Edit::Preset(preset) => {

@@ -49,7 +49,7 @@ impl Path {
     }
 
     /// Returns a label for screen readers, such as "first timeout" or "faults 1".
-    pub(super) fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         let last_name =
             self.0.iter().rposition(|key| matches!(key, Key::Name(_))).unwrap_or_default();
         let parts = self.0[last_name..].iter().map(|key| match key {
