@@ -196,11 +196,11 @@ fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
 
 #[test]
 fn a_lock_that_can_stick_belongs_to_the_second_answer() {
-    // One crash is enough to block the first two. The others need a rarer fault.
+    // One crash is enough to block the first three. The last needs a rarer fault.
     for (lock, rating) in [
         ("redis-py", "Blocked"),
         ("azure-storage-blob", "Blocked"),
-        ("terraform-s3", "Protected"),
+        ("terraform-s3", "Blocked"),
         ("psycopg", "Protected"),
     ] {
         let answers =

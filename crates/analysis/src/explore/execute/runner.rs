@@ -33,6 +33,8 @@ pub(crate) struct RunSummary {
     pub(crate) keeps_lease: bool,
     /// The clients that had made no progress by the end of the run.
     pub(crate) starved: PendingGoals,
+    /// The clients that got the lock. Unlike `starved`, this does not excuse those that gave up.
+    pub(crate) holders: ClientSet,
     /// Whether a resource accepted any write.
     pub(crate) has_accepted_write: bool,
     /// The clients that had a write rejected.
@@ -201,6 +203,7 @@ impl Runner {
             harm,
             keeps_lease: harm.is_some_and(|harm| progress.first_loss.is_none_or(|at| at > harm.at)),
             starved: progress.starved(injector, monitors),
+            holders: progress.holders,
             has_accepted_write: !progress.writers.is_empty(),
             rejected: progress.rejected,
             is_truncated,

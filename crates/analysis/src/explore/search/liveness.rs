@@ -3,7 +3,7 @@
 //! The answer comes from a few fixed runs that give each client the best possible chance, so it
 //! depends on neither the scenario's timing nor the search budget. There are four experiments:
 //!
-//! 1. The holder crashes. Does a waiting client ever get the lock?
+//! 1. The holder crashes. Does another client ever get the lock?
 //! 2. The clients run one at a time. Does each get the lock, and have a write accepted?
 //! 3. The clients run together, and the lock service cleans up the unused lock. Does a second
 //!    instance still have a write accepted?
@@ -23,7 +23,7 @@ use leaseline_engine::scenario::{Action, Scenario, Step};
 use leaseline_engine::sim::id::ProcessId;
 use leaseline_engine::sim::protocol::Note;
 use leaseline_engine::sim::time::{Duration, Instant};
-use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::{Record, RecordKind};
 
 /// The duration that replaces all work and waiting.
 const MIN_WORK: Duration = Duration::from_millis(1);
@@ -66,7 +66,8 @@ pub(crate) fn find_blocked(original: &Injector) -> Option<Blocked> {
     }
     let design = best_case(original)?;
 
-    let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
+    let by_crash =
+        design.plan.run_info.clients().find_map(|holder| blocked_by_crash(&design, holder));
     by_crash
         .or_else(|| starved_in_turns(&design))
         .or_else(|| starved_after_cleanup(&design))
@@ -122,7 +123,7 @@ fn shorten_program(steps: &mut [Step]) {
     }
 }
 
-/// Crashes `holder` as soon as it has the lock, and checks whether a waiting client takes over.
+/// Crashes `holder` as soon as it has the lock, and checks whether another client takes over.
 fn blocked_by_crash(design: &Injector, holder: ProcessId) -> Option<Blocked> {
     // The positions of the two clients in the lineup.
     const STAGED_HOLDER: ProcessId = ProcessId(0);
@@ -130,9 +131,15 @@ fn blocked_by_crash(design: &Injector, holder: ProcessId) -> Option<Blocked> {
 
     // If no other client waits for the lock, the successor is a second instance of the holder.
     let others = design.plan.run_info.clients().filter(|client| *client != holder);
-    let successor = others
-        .chain([holder])
-        .find(|client| waits_forever(&design.plan.clients[client.index()]))?;
+    let candidates = Vec::from_iter(others.chain([holder]));
+    let settings = |client: &ProcessId| &design.plan.clients[client.index()];
+    let patient = candidates.iter().find(|client| waits_forever(settings(client)));
+    // A client that gives up proves nothing about a lease that can expire: it may have had to
+    // watch that lease for longer.
+    let can_expire = settings(&holder).lease.ttl.duration().is_some()
+        || design.plan.coordinator.lock().is_some_and(|lock| lock.idle_timeout().is_some());
+    let impatient = candidates.iter().find(|it| !can_expire && settings(it).behavior.acquires);
+    let successor = *patient.or(impatient)?;
     let successor_start = Instant::ZERO + takeover_time(&design.plan);
     let lineup = [
         Instance::new(holder.index(), Instant::ZERO),
@@ -150,8 +157,18 @@ fn blocked_by_crash(design: &Injector, holder: ProcessId) -> Option<Blocked> {
     let crash = Move::Crash { process: STAGED_HOLDER, at: granted.at, restart_after: None };
     let summary = runner.run(&mut injector, &[crash]);
 
+    let is_kept_out = match patient {
+        Some(_) => summary.starved.lock.contains(STAGED_SUCCESSOR),
+        None => {
+            let frees_lock = |record: &Record| {
+                matches!(record.kind, RecordKind::Note { note: Note::GrantEnded { .. }, .. })
+            };
+            !summary.holders.contains(STAGED_SUCCESSOR)
+                && !runner.trace(&mut injector, &[crash]).iter().any(frees_lock)
+        }
+    };
     // A run that hit the record limit proves nothing.
-    let is_blocked = summary.starved.lock.contains(STAGED_SUCCESSOR) && !summary.is_truncated;
+    let is_blocked = is_kept_out && !summary.is_truncated;
     is_blocked.then(|| Blocked {
         starved: PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() },
         after_crash_of: Some(holder),
