@@ -30,7 +30,7 @@ pub(crate) fn report_text(run: &Run, title: &str, is_verbose: bool) -> String {
         sections.push(table(run, Length::Summary));
     }
 
-    let mut verdict = wrap(&format!("{}: {}", report.verdict.title(), report.headline));
+    let mut verdict = wrap(&format!("{}: {}", report.title(), report.headline));
     // Otherwise, the headline says so itself.
     if !report.is_clean() {
         let truncation = report.history.is_truncated.then_some("the run was too long to finish");

@@ -216,7 +216,7 @@ fn headlines_after_each_single_edit() {
                 .iter()
                 .map(|it| format!("{} {}", run.name(it.client), it.outcome.keyword()));
             let writes = writes.collect::<Vec<_>>().join(", ");
-            let result = format!("{}: {} [{writes}]", report.verdict.title(), report.headline);
+            let result = format!("{}: {} [{writes}]", report.title(), report.headline);
             lines.push(format!("  {name:10} {}", app.panels.notice.as_ref().unwrap_or(&result)));
         }
     }

@@ -15,6 +15,7 @@ use leaseline_engine::sim::protocol::Outcome;
 use leaseline_engine::sim::setting::keyword_enums;
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::trace::describe::capitalized;
+use leaseline_engine::verdict::{FindingId, Severity};
 use leaseline_engine::{Run, Verdict};
 use serde_json::{Map, Value, json};
 use std::rc::Rc;
@@ -85,7 +86,13 @@ impl Goal {
         match self {
             Self::Harm => json!({ "verdict": "harmful" }),
             Self::Rejection => json!({ "stale_writes_rejected": { "min": 1 } }),
-            Self::Safety => json!({ "verdict": "harmless", "progress": true }),
+            Self::Safety => {
+                // Fencing avoids harm by rejecting a write, so the work need not get done.
+                let hindrances =
+                    FindingId::ALL.iter().filter(|id| id.severity() == Severity::Hindrance);
+                let lacks = Vec::from_iter(hindrances.map(|id| id.keyword()));
+                json!({ "verdict": "harmless", "findings": { "lacks": lacks } })
+            }
         }
     }
 
@@ -96,7 +103,7 @@ impl Goal {
             Self::Rejection => {
                 writes.any(|write| write.stale && write.outcome == Outcome::Rejected)
             }
-            Self::Safety => run.report.is_clean(),
+            Self::Safety => run.report.verdict == Verdict::Harmless && !run.report.is_held_up(),
         }
     }
 }

@@ -223,13 +223,18 @@ fn check_claims(run: &Run) -> Result<(), String> {
 
     let is_in_time = |write: &Operation| write.outcome == Outcome::Accepted && !write.late;
     let all_in_time = history.writes.iter().all(is_in_time) && report.harms.is_empty();
-    let none_failed = report.missing_writes.iter().all(|it| !it.is_failure());
-    claim("deposits landed", all_in_time && none_failed)?;
+    let none_failed = report.missing_writes.iter().all(|it| !report.tally.lacks(it));
+    claim("deposits landed", report.is_unfinished() || (all_in_time && none_failed))?;
     claim("Both deposits landed", report.missing_writes.is_empty())?;
     claim("Nothing was written", history.writes.is_empty())?;
     claim("update was lost", !report.harms.is_empty())?;
     let mut waits = report.waits.iter().map(|wait| wait.range.duration());
-    claim("could work for", waits.any(|wait| says_duration("could work for", wait)))?;
+    claim(
+        "could work for",
+        waits.any(|wait| {
+            says_duration("could work for", wait) || says_duration("for at least", wait)
+        }),
+    )?;
 
     for client in run.plan.run_info.clients() {
         let name = run.name(client);

@@ -22,12 +22,12 @@ fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let reason =
         report.headline.reason.as_ref().map(|text| format!(" {}", describe::typeset(text)));
     // Three lines on a phone hold about this many characters.
-    let is_long = report.headline.to_string().chars().count() > 125;
+    let is_long = report.title().len() + report.headline.to_string().chars().count() > 133;
     html! {
         <h2 class={classes!("verdict", report.verdict.keyword(), is_long.then_some("is-long"))} data-testid="verdict"
             data-verdict={report.verdict.keyword()} data-progress={report.progress.to_string()}>
             { for glyph }
-            <span><b>{ format!("{}: {outcome}", report.verdict.title()) }</b>{ for reason }</span>
+            <span><b>{ format!("{}: {outcome}", report.title()) }</b>{ for reason }</span>
         </h2>
     }
 }

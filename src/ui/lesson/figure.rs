@@ -73,7 +73,7 @@ fn spoken_outcome(app: &App, lesson: &OpenLesson) -> Option<String> {
     let badge = Badge::of(app, lesson, run.report.verdict).map(Badge::text);
     // The writes of a run that stops early have no outcome yet.
     let writes = RunOutcome::of(run, None)
-        .filter(|it| lesson.visible_until().is_none() && it.class != OutcomeClass::Unfinished);
+        .filter(|it| lesson.visible_until().is_none() && it.class != OutcomeClass::CutOff);
     let summaries = Summary::all(run, lesson.visible_until());
     let data = summaries.iter().map(spoken_summary);
     let parts = badge.into_iter().chain(writes.map(|outcome| outcome.label)).chain(data);
@@ -151,7 +151,7 @@ impl Badge {
 
     fn text(self) -> String {
         match self {
-            Self::Harmful => Verdict::Harmful.title().to_owned(),
+            Self::Harmful => "Harmful".to_owned(),
             Self::Protected => format!("Design: {}", Rating::Protected.title()),
         }
     }

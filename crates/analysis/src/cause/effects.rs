@@ -120,7 +120,7 @@ fn difference(
     let has_overlap = |outcomes: &Outcomes<'_>| !outcomes.report.overlaps.is_empty();
     match shifts.max_by_key(|(write, by, _)| (affected == Some(write.client), *by)) {
         Some((write, by, is_later)) => Consequence::Timing { write, by, is_later },
-        None if actual.report.is_clean() && rerun.report.is_held_up() => {
+        None if !actual.report.is_held_up() && rerun.report.is_held_up() => {
             Consequence::PreventedHindrance
         }
         None if has_overlap(actual) && !has_overlap(rerun) => Consequence::CausedOverlap,
@@ -159,7 +159,7 @@ fn decisive_difference(
         return Some(Consequence::Write { write, actual: actual.status(write), otherwise });
     }
     if actual.report.is_held_up()
-        && rerun.report.is_clean()
+        && !rerun.report.is_held_up()
         && let Some(finding) = actual.findings(Severity::Hindrance).next()
     {
         return Some(Consequence::Hindrance(finding));

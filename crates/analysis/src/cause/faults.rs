@@ -9,6 +9,7 @@ use leaseline_engine::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
 use leaseline_engine::sim::id::{ProcessId, RecordId};
 use leaseline_engine::sim::kernel::Thread;
 use leaseline_engine::sim::protocol::{MessageName, Note, RequestKind};
+use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::{Duration, Instant, Offset};
 use leaseline_engine::trace::describe::{self, short_duration};
 use leaseline_engine::trace::history::PauseSpan;
@@ -24,6 +25,8 @@ pub(super) struct Occurrence {
     pub(super) has_started: bool,
     /// The records of its start.
     pub(super) records: Vec<RecordId>,
+    /// The end of a plain pause: one that has no label, no slices and a running clock.
+    pause_end: Option<Instant>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,7 +42,7 @@ pub(super) enum OccurrenceKind {
 impl Occurrence {
     /// Creates an occurrence that has started, without a process or records.
     const fn new(kind: OccurrenceKind, noun: &'static str) -> Self {
-        Self { kind, noun, process: None, has_started: true, records: Vec::new() }
+        Self { kind, noun, process: None, has_started: true, records: Vec::new(), pause_end: None }
     }
 }
 
@@ -51,6 +54,31 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = process_suspects(scenario, run);
     suspects.extend(fault_suspects(scenario, run));
     suspects.extend(transfer_suspects(scenario, run));
+    suspects
+}
+
+/// Lets the first of several plain pauses that touch or overlap stand for them all.
+pub(super) fn join_pauses(mut suspects: Vec<Suspect>) -> Vec<Suspect> {
+    let mut order = Vec::from_iter(0..suspects.len());
+    order.sort_compact_by_key(|index| suspects[*index].at);
+    for (position, &first) in order.iter().enumerate() {
+        for &next in &order[position + 1..] {
+            if let Ok([head, tail]) = suspects.get_disjoint_mut([first, next])
+                && let (Some(whole), Some(part)) = (&mut head.occurrence, &mut tail.occurrence)
+                && let (Some(end), Some(next_end)) = (whole.pause_end, part.pause_end)
+                && head.cause.subject == tail.cause.subject
+                && tail.at <= end
+            {
+                let end = end.max(next_end);
+                head.cause.predicate =
+                    format!("was paused for {}", short_duration(end.since(head.at)));
+                whole.pause_end = Some(end);
+                whole.records.append(&mut part.records);
+                part.pause_end = None;
+                tail.continues = Some(first);
+            }
+        }
+    }
     suspects
 }
 
@@ -142,6 +170,7 @@ fn fault_occurrence(scenario: &Scenario, run: &Run, index: usize, at: Instant) -
         process,
         has_started: at <= history.end,
         records: start_records(run, index),
+        pause_end: None,
     };
 
     match &scenario.faults[index] {
@@ -282,7 +311,9 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
         let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
 
+        let is_plain = pause.label.is_none() && info.slices.is_none() && !info.stops_clock;
         let mut occurrence = Occurrence {
+            pause_end: span.filter(|_| is_plain).map(|span| span.ends_at),
             process: is_member.then_some(id),
             has_started: span.is_some(),
             records: Vec::from_iter(span.map(|span| span.start_record)),

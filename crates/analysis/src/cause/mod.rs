@@ -17,7 +17,7 @@ use crate::cause::faults::{Occurrence, OccurrenceKind};
 use crate::cause::rerun::Reruns;
 use leaseline_engine::check::RawFinding;
 use leaseline_engine::report::evidence::Proof;
-use leaseline_engine::report::{Cause, CauseKind, MissingWrites, Problem, Warning, main_causes};
+use leaseline_engine::report::{Cause, CauseKind, Warning, main_causes};
 use leaseline_engine::run::Run;
 use leaseline_engine::scenario::Scenario;
 use leaseline_engine::sim::id::RecordId;
@@ -57,14 +57,24 @@ pub fn with_causes(mut run: Run, scenario: &Scenario) -> Run {
     let faults = faults::suspects(scenario, &run);
     let unused = faults.iter().filter(|fault| !fault.has_started());
     run.warnings.extend(unused.filter_map(Suspect::warning));
-    let Some(problem) = run.report.problem() else { return run };
-
+    let problem = run.report.problem();
+    let misses_writes = !run.report.missed_writes().is_empty();
+    if problem.is_none() && !misses_writes {
+        return run;
+    }
+    let faults = faults::join_pauses(faults);
     let mut search = CauseSearch::new(&run, problem);
     let explained = run.report.recorded_causes();
-    let mut causes = match explained {
-        Some(records) => search.recorded_faults(&faults, records),
-        None => search.blame_faults(scenario, &faults),
-    };
+    let mut causes = Vec::new();
+    if explained.is_none() || misses_writes {
+        causes = search.blame_faults(scenario, &faults);
+    }
+    for cause in recorded_faults(&faults, explained.unwrap_or_default()) {
+        if causes.iter().all(|known| known.path != cause.path) {
+            causes.push(cause);
+        }
+    }
+
     // Almost any setting can shift an overlap that does no harm.
     if let Some(finding) = search.finding.filter(|it| it.id != FindingId::Overlap) {
         let is_fault_free = explained.is_none() && search.is_fault_free(scenario, &faults, &causes);
@@ -89,11 +99,13 @@ struct Suspect {
     remove: Box<dyn Fn(&mut Scenario)>,
     /// `None` for a setting, and for a clock that is wrong throughout the run.
     occurrence: Option<Occurrence>,
+    /// The index of the suspect that stands for this pause, because they touch or overlap.
+    continues: Option<usize>,
 }
 
 impl Suspect {
     fn new(cause: Cause, at: Instant, remove: impl Fn(&mut Scenario) + 'static) -> Self {
-        Self { cause, at, remove: Box::new(remove), occurrence: None }
+        Self { cause, at, remove: Box::new(remove), occurrence: None, continues: None }
     }
 
     fn with_occurrence(self, occurrence: Occurrence) -> Self {
@@ -146,7 +158,7 @@ fn without(
 /// Measures the problem in variations of a scenario.
 struct CauseSearch<'a> {
     run: &'a Run,
-    /// The problem in the original run, unless it is a missing write.
+    /// The problem in the original run, apart from work that is not done.
     finding: Option<RawFinding>,
     /// The size of the problem: the number of findings, or the longest wait in microseconds.
     size: u64,
@@ -155,8 +167,7 @@ struct CauseSearch<'a> {
 }
 
 impl<'a> CauseSearch<'a> {
-    fn new(run: &'a Run, problem: Problem) -> Self {
-        let finding = if let Problem::Finding(finding) = problem { Some(finding) } else { None };
+    fn new(run: &'a Run, finding: Option<RawFinding>) -> Self {
         let similar = run.report.findings.iter().filter(|other| {
             finding.is_some_and(|finding| {
                 other.id == finding.id
@@ -192,17 +203,7 @@ impl<'a> CauseSearch<'a> {
 
     /// Returns whether the problem is gone in `scenario`, or `None` if that is not known.
     fn is_gone(&mut self, scenario: &Scenario) -> Option<bool> {
-        if self.finding.is_some() {
-            return Some(self.measure(scenario)? == 0);
-        }
-        let is_same = |one: &MissingWrites, other: &MissingWrites| {
-            one.client == other.client && one.numbers == other.numbers && one.stop == other.stop
-        };
-        let remaining = self.reruns.run(scenario)?.report.missing_writes;
-        let mut failures = self.run.report.missing_writes.iter().filter(|it| it.is_failure());
-        Some(!failures.any(|failure| {
-            remaining.iter().any(|other| other.fate == failure.fate && is_same(failure, other))
-        }))
+        Some(self.measure(scenario)? == 0)
     }
 
     /// Returns whether `scenario` has the same outcome, or `None` if that is not known.
@@ -219,23 +220,33 @@ impl<'a> CauseSearch<'a> {
     /// Returns whether the fault at `index` is a cause, or `None` if that is not known.
     ///
     /// Any fault must be necessary. A fault of a client or the network must also be enough on its
-    /// own, because nearly every one shifts the rest of a run, and so must any cause of missing writes.
-    /// Harm counts whoever the victim is.
+    /// own, because nearly every one shifts the rest of a run. Harm counts whoever the victim is.
+    /// In an unfinished run, a fault must be necessary and enough for some piece to be not done.
     fn is_to_blame(
         &mut self,
         scenario: &Scenario,
         faults: &[Suspect],
         index: usize,
     ) -> Option<bool> {
-        let rest = without(scenario, faults, |other| other == index);
-        if self.finding.is_some() && !faults[index].is_ordinary(&self.run.plan.run_info) {
-            return self.is_gone(&rest);
-        }
+        let is_own = |other: usize| other == index || faults[other].continues == Some(index);
+        let rest = without(scenario, faults, is_own);
         // A clock that is wrong throughout the run belongs to its setting.
-        let is_other = |other: usize| other != index && faults[other].occurrence.is_some();
+        let is_other = |other: usize| !is_own(other) && faults[other].occurrence.is_some();
         let is_alone = !(0..faults.len()).any(is_other);
         let alone = || without(scenario, faults, is_other);
-        Some(if self.run.report.verdict == Verdict::Harmful {
+        let report = &self.run.report;
+        let mut missed = report.missed_writes();
+        Some(if !missed.is_empty() {
+            let rerun = self.reruns.run(&rest)?.report;
+            missed.retain(|write| !report.is_missed_in(&rerun, *write));
+            if !is_alone && !missed.is_empty() {
+                let rerun = self.reruns.run(&alone())?.report;
+                missed.retain(|write| report.is_missed_in(&rerun, *write));
+            }
+            !missed.is_empty()
+        } else if !faults[index].is_ordinary(&self.run.plan.run_info) {
+            self.is_gone(&rest)?
+        } else if report.verdict == Verdict::Harmful {
             !self.does_harm(&rest)? && (is_alone || self.does_harm(&alone())?)
         } else {
             self.is_gone(&rest)? && (is_alone || self.recurs(&alone())?)
@@ -244,29 +255,12 @@ impl<'a> CauseSearch<'a> {
 
     /// Returns the faults that are causes, in chronological order.
     fn blame_faults(&mut self, scenario: &Scenario, faults: &[Suspect]) -> Vec<Cause> {
-        let started = (0..faults.len()).filter(|index| faults[*index].has_started());
+        let started = (0..faults.len())
+            .filter(|index| faults[*index].has_started() && faults[*index].continues.is_none());
         let indexes =
             started.filter(|index| self.is_to_blame(scenario, faults, *index) == Some(true));
         let blamed = indexes.map(|index| &faults[index]).collect();
-        self.confirm(blamed, &Proof::Fault)
-    }
-
-    /// Returns the faults that begin with one of these `records`, in chronological order.
-    fn recorded_faults(&self, faults: &[Suspect], records: &[RecordId]) -> Vec<Cause> {
-        let is_recorded = |fault: &&Suspect| fault.records().iter().any(|it| records.contains(it));
-        self.confirm(faults.iter().filter(is_recorded).collect(), &Proof::Recorded)
-    }
-
-    fn confirm(&self, mut faults: Vec<&Suspect>, proof: &Proof) -> Vec<Cause> {
-        faults.sort_compact_by_key(|fault| fault.at);
-        let confirm = |fault: &Suspect| Cause {
-            proof: Some(proof.clone()),
-            is_ordinary: fault.is_ordinary(&self.run.plan.run_info),
-            process: fault.occurrence.as_ref().and_then(|occurrence| occurrence.process),
-            records: fault.records().to_vec(),
-            ..fault.cause.clone()
-        };
-        faults.into_iter().map(confirm).collect()
+        confirm(blamed, &Proof::Fault)
     }
 
     /// Returns whether the problem occurs without any of the faults, of which none is `blamed`.
@@ -295,6 +289,23 @@ impl<'a> CauseSearch<'a> {
         };
         settings.into_iter().filter_map(confirm).collect()
     }
+}
+
+/// Returns the faults that begin with one of these `records`, in chronological order.
+fn recorded_faults(faults: &[Suspect], records: &[RecordId]) -> Vec<Cause> {
+    let is_recorded = |fault: &&Suspect| fault.records().iter().any(|it| records.contains(it));
+    confirm(faults.iter().filter(is_recorded).collect(), &Proof::Recorded)
+}
+
+fn confirm(mut faults: Vec<&Suspect>, proof: &Proof) -> Vec<Cause> {
+    faults.sort_compact_by_key(|fault| fault.at);
+    let confirm = |fault: &Suspect| Cause {
+        proof: Some(proof.clone()),
+        process: fault.occurrence.as_ref().and_then(|occurrence| occurrence.process),
+        records: fault.records().to_vec(),
+        ..fault.cause.clone()
+    };
+    faults.into_iter().map(confirm).collect()
 }
 
 /// Returns whether a finding lasts for some time. Harm happens at one instant instead.

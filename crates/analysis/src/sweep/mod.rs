@@ -290,8 +290,7 @@ mod tests {
     fn a_write_that_a_fixed_end_cuts_off_is_not_fine() {
         let stretches = Sweep { extent: None, ..pause_end(None) }.run().actual;
         assert!(
-            classes(&stretches)
-                .ends_with(&[Some(OutcomeClass::Harm), Some(OutcomeClass::Unfinished)])
+            classes(&stretches).ends_with(&[Some(OutcomeClass::Harm), Some(OutcomeClass::CutOff)])
         );
     }
 

@@ -2,12 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use leaseline_engine::check::ClientSet;
-use leaseline_engine::report::Fate;
+use leaseline_engine::report::{Failure, Fate, Stage};
 use leaseline_engine::run::Run;
 use leaseline_engine::sim::id::ProcessId;
 use leaseline_engine::sim::protocol::Outcome;
-use leaseline_engine::trace::{Role, describe};
 use leaseline_engine::verdict::{FindingId, Verdict};
 
 /// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
@@ -22,7 +20,7 @@ pub enum OutcomeClass {
     /// The run is harmless, but makes no progress.
     NoProgress,
     /// The run ended before the fate of some write was known.
-    Unfinished,
+    CutOff,
     /// None of the above.
     Fine,
 }
@@ -73,30 +71,29 @@ impl RunOutcome {
             return None;
         }
 
-        let mut skipped = writes.iter().filter(|write| write.outcome == Outcome::Deduplicated);
-        if let Some(write) = skipped.find(|write| report.is_key_collision(write.record)) {
-            return stopped(write.client, "wrongly skipped");
-        }
-        let mut failed = ClientSet::EMPTY;
-        report.history.failed_writes().for_each(|write| failed.insert(write.client));
-        match Vec::from_iter(failed.iter())[..] {
-            [] => {}
-            [client] => return stopped(client, "rejected"),
-            ref clients => return Some(Self::rejection(run, clients, subject)),
-        }
-        if let Some(missing) = report.missing_writes.iter().find(|it| it.is_failure()) {
-            let client = missing.client;
-            let has_only_waited = report.history.grants.iter().all(|it| it.client != client)
-                && report.history.outages_of(client).next().is_none()
-                && report.history.clients[client.index()].program_end.is_none();
-            if has_only_waited && missing.fate == Fate::NeverSent && report.history.group.is_none()
-            {
-                let label = format!("{} never gets the lock", run.name(client));
-                return about(OutcomeClass::Stopped, client, &label, "no lock");
+        let failures = report.tally.failures();
+        match report.tally.main_failure() {
+            Some(_) if failures.count() > 1 => {
+                let count = report.headline.outcome.trim_end_matches('.');
+                return outcome(OutcomeClass::Stopped, count, "unfinished");
             }
+            Some(Failure { stage: Stage::NoLock, write, .. }) => {
+                let label = format!("{} does not get the lock", run.name(write.client));
+                return about(OutcomeClass::Stopped, write.client, &label, "no lock");
+            }
+            Some(failure) => return stopped(failure.write.client, failure.participle()),
+            None => {}
+        }
+        // The work is done, but these show a check at work.
+        let failed = report.history.failed_writes();
+        if let Some(write) = failed.min_by_key(|write| Some(write.client) != subject) {
+            return stopped(write.client, "rejected");
+        }
+        if let Some(missing) = report.missing_writes.iter().find(|it| report.tally.lacks(it)) {
             let fate = if missing.fate == Fate::Lost { "dropped" } else { "never sent" };
             return stopped(missing.client, fate);
         }
+
         let rejected = writes.iter().filter(|write| write.outcome == Outcome::Rejected);
         let (redone, repeats): (Vec<_>, Vec<_>) =
             rejected.partition(|write| report.history.was_redone(write));
@@ -112,7 +109,7 @@ impl RunOutcome {
         let has = |id| report.has_finding(id);
         let held_up =
             |label: &str, short_label| outcome(OutcomeClass::NoProgress, label, short_label);
-        let is_unfinished = report.cut_off_clause.is_some()
+        let is_cut_off = report.cut_off_clause.is_some()
             || report
                 .missing_writes
                 .iter()
@@ -123,8 +120,8 @@ impl RunOutcome {
                 held_up("the holder steps down", "steps down")
             }
             false => held_up("no harm, but a long delay", "delay"),
-            _ if is_unfinished => {
-                outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "unknown")
+            _ if is_cut_off => {
+                outcome(OutcomeClass::CutOff, "the run ends too soon to tell", "unknown")
             }
             _ if let Some(write) = redone.first() => {
                 let label = format!("{}'s write is rejected, then redone", run.name(write.client));
@@ -136,33 +133,6 @@ impl RunOutcome {
             }
             _ => outcome(OutcomeClass::Fine, "nothing goes wrong", "fine"),
         }
-    }
-
-    /// Describes a run in which writes by several `clients` are rejected for good.
-    fn rejection(run: &Run, clients: &[ProcessId], subject: Option<ProcessId>) -> Self {
-        let others = clients.iter().filter(|client| Some(**client) != subject);
-        let others: Vec<_> = others.map(|client| run.name(*client)).collect();
-        let count = others.len();
-        let subject = subject.filter(|it| run.plan.run_info.role(*it) == Role::Client);
-        let (label, short_label) = match subject.map(|it| (run.name(it), clients.contains(&it))) {
-            Some((name, true)) => {
-                let others =
-                    if let [only] = others[..] { only } else { &format!("{count} others") };
-                (
-                    format!("writes by {name} and {others} are rejected"),
-                    format!("{name} + {count} rejected"),
-                )
-            }
-            Some((_, false)) => (
-                format!("writes by {} are rejected", describe::clients(&others)),
-                format!("{count} others rejected"),
-            ),
-            None => (
-                format!("writes by {} are rejected", describe::clients(&others)),
-                format!("{count} rejected"),
-            ),
-        };
-        Self { class: OutcomeClass::Stopped, label, short_label }
     }
 }
 

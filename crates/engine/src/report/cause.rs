@@ -57,9 +57,6 @@ pub struct Cause {
     pub proof: Option<Proof>,
     /// What it is about.
     pub topic: Topic,
-    /// Whether it is a fault of a client or the network, rather than of a clock, the lock service or
-    /// a resource.
-    pub is_ordinary: bool,
     /// The client or Raft replica that a fault affects, if there is just one.
     pub process: Option<ProcessId>,
     /// The records with which a fault starts.
@@ -85,7 +82,6 @@ impl Cause {
             topic,
             key: None,
             proof: None,
-            is_ordinary: false,
             process: None,
             records: Vec::new(),
             subject: subject.into(),
@@ -107,7 +103,7 @@ impl fmt::Display for Cause {
 }
 
 /// Returns the cause that best explains a run on its own. One of several clocks or programs would
-/// not have been enough, so those come together.
+/// not have been enough, so those come together. So do a client's partition and its lease setting.
 pub fn main_causes(causes: &[Cause]) -> Vec<&Cause> {
     // No lease setting protects a paused client, so blaming one would suggest a false fix.
     let has_pause =
@@ -121,7 +117,11 @@ pub fn main_causes(causes: &[Cause]) -> Vec<&Cause> {
             necessary().filter(|cause| cause.kind == last.kind).collect()
         }
         // Lease settings are listed by importance. Otherwise, the last is closest to the outcome.
-        [first, ..] if first.topic == Topic::LeaseSetting => vec![first],
+        [first, ..] if first.topic == Topic::LeaseSetting => {
+            let partition =
+                necessary().find(|it| it.topic == Topic::Partition && it.process.is_some());
+            partition.into_iter().chain([first]).collect()
+        }
         [.., last] if last.topic != Topic::Clock => vec![last],
         _ => candidates,
     }

@@ -7,16 +7,18 @@ use crate::report::cause::Topic;
 use crate::report::facts::{Facts, only};
 use crate::report::hindrance::Hindrance;
 use crate::report::missing::{Loss, Stop};
-use crate::report::outcome::{Outcome, Requests};
+use crate::report::outcome::{Omission, Outcome, Requests};
 use crate::report::raft::RaftFacts;
 use crate::report::table::{Ground, LeaseState, Row};
 use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::LossCause;
 use crate::sim::protocol::Outcome::Accepted;
 use crate::sim::protocol::{
     BeliefEnd, LossSignal, MessageName, Note, ReadMode, RequestKind, SkipCause,
 };
 use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::history::{Grant, IdleState, Operation, RegisterOperation};
+use crate::trace::history::Message;
+use crate::trace::history::{IdleState, Operation, RegisterOperation};
 use crate::trace::{RecordKind, WriteStep};
 use crate::verdict::FindingId;
 
@@ -50,6 +52,11 @@ pub(crate) enum Circumstance {
         by: ProcessId,
         after: ProcessId,
         is_addition: bool,
+    },
+    /// A client repeated the work of one that had released the lock before it asked.
+    AskedAfterRelease {
+        by: ProcessId,
+        after: ProcessId,
     },
     /// The client did its work again after its program had been ended and restarted.
     Rerun {
@@ -101,11 +108,6 @@ pub(crate) enum Circumstance {
         successor: ProcessId,
         delay: Duration,
     },
-    /// A holder terminated without a release.
-    Abandoned {
-        holder: ProcessId,
-        by: Termination,
-    },
     /// The lock service was reachable before the lease ran out.
     Reachable,
     GaveUp {
@@ -153,13 +155,14 @@ impl Circumstance {
         match self {
             Self::Duplicated { .. }
             | Self::Repeated { is_addition: false, .. }
+            | Self::AskedAfterRelease { .. }
             | Self::Lost { .. }
             | Self::Stopped { .. }
             | Self::Takeover { .. }
             | Self::Reachable
             | Self::AllFromHolder => None,
-            // The drawing shows a pause or a crash, but not the check or release that is missing.
-            Self::Unchecked { .. } | Self::Abandoned { .. } => Some(Topic::Pause),
+            // The drawing shows a pause or a crash, but not the check that is missing.
+            Self::Unchecked { .. } => Some(Topic::Pause),
             _ => Some(Topic::Flaw),
         }
     }
@@ -221,12 +224,10 @@ impl<'a> Facts<'a> {
             }
             Outcome::HalfDone(_) => self.job_progress(),
             Outcome::KeyCollisions(_) => Some(Circumstance::KeyReused { count }),
-            Outcome::Deduplicated { clients, .. } => {
-                Some(Circumstance::KeyKnown { count: clients.len() })
-            }
+            Outcome::Deduplicated(_) => Some(Circumstance::KeyKnown { count }),
             Outcome::Reordered(Requests { count: 1, .. }) => Some(Circumstance::SameLease),
             Outcome::Rejected { .. } if count == 1 => of_all(&|row, it| self.rejection(row, it)),
-            Outcome::Rejected { .. } | Outcome::Failures { lost: 0, .. } => {
+            Outcome::Rejected { .. } | Outcome::Rejections { .. } => {
                 let mut grounds = rows.iter().flat_map(|row| &row.grounds);
                 only(grounds.clone().map(std::mem::discriminant))?;
                 grounds.next().copied().map(Circumstance::Rejections)
@@ -247,20 +248,16 @@ impl<'a> Facts<'a> {
             {
                 Some(Circumstance::Reachable)
             }
-            Outcome::Missing { writes, .. } if writes.stop.is_some() => {
-                self.aftermath(writes.client)
-            }
+            Outcome::Missing { writes: Omission { client, stop: Some(stop), .. }, .. }
+            | Outcome::Interrupted { client, stop } => self.aftermath(*client, *stop),
             Outcome::Missing { writes, .. } => match only(rows.iter().map(|row| &row.grounds))?[..]
             {
-                [Ground::Lost(loss)] => {
+                // The outcome says as much as that the network dropped it.
+                [Ground::Lost(loss)] if loss.cause != LossCause::Dropped => {
                     Some(Circumstance::Lost { loss, count: writes.numbers.len() })
                 }
                 _ => None,
             },
-            Outcome::Interrupted { client, .. } => self.aftermath(*client),
-            Outcome::SkippedRuns(_) => {
-                self.abandonment(only(self.skipped_runs())?, self.history.end)
-            }
             Outcome::Landed { .. }
             | Outcome::DoneOnce { .. }
             | Outcome::Overlap(_)
@@ -285,12 +282,27 @@ impl<'a> Facts<'a> {
                     Termination::Crashed
                 },
             },
+            _ if self.asked_after_release(earlier, write) == Some(true) => {
+                Circumstance::AskedAfterRelease { by: write.client, after: earlier.client }
+            }
             _ => Circumstance::Repeated {
                 by: write.client,
                 after: earlier.client,
                 is_addition: write.addition.is_some(),
             },
         }
+    }
+
+    /// Returns whether the client of `write` began to ask for the lock only after another had made
+    /// the `earlier` write and released.
+    fn asked_after_release(&self, earlier: &Operation, write: &Operation) -> Option<bool> {
+        let granted = self.grant(write.grant)?.record;
+        let steps = &self.history.clients[write.client.index()].steps;
+        let asked_at = steps.iter().rfind(|step| step.record < granted)?.at;
+        Some(
+            earlier.client != write.client
+                && self.has_released(self.grant(earlier.grant)?, asked_at),
+        )
     }
 
     /// Returns whether a write was sent under a grant that a renewal obtained after the last read.
@@ -403,22 +415,21 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns who took over from a holder that quit, or else what made the client stop.
-    fn aftermath(&self, client: ProcessId) -> Option<Circumstance> {
-        let ending = self.ending(client)?;
-        if !matches!(ending.stop, Stop::Terminated(_) | Stop::CheckFailed | Stop::Overslept) {
-            return Some(Circumstance::Stopped { client, stop: ending.stop });
+    fn aftermath(&self, client: ProcessId, stop: Stop) -> Option<Circumstance> {
+        if !matches!(stop, Stop::Terminated(_) | Stop::CheckFailed | Stop::Overslept) {
+            return Some(Circumstance::Stopped { client, stop });
         }
-        let at = self.trace.get(ending.record?).at;
-        let beliefs = &self.history.clients[client.index()].beliefs;
-        let belief = beliefs.last().filter(|belief| belief.range.to >= at)?;
+        let exit = self.trace.get(self.ending(client)?.record?).at;
+        let history = &self.history.clients[client.index()];
+        let belief = history.beliefs.last()?;
+        // A shutdown releases the lock before it exits.
+        let mut notes = history.notes_between(belief.range.from, belief.range.to);
+        let was_holder =
+            belief.range.to >= exit || notes.any(|it| it.note == Note::ShutdownStarted);
         let next = self.history.grants.get(belief.grant.index() + 1)?;
-        Some(Circumstance::Takeover { successor: next.client, delay: next.at.since(at) })
-    }
-
-    /// Returns how the holder of `grant` had left it behind by the time `at`.
-    fn abandonment(&self, grant: &Grant, at: Instant) -> Option<Circumstance> {
-        let by = self.termination(grant, at).filter(|_| !self.has_released(grant, at))?;
-        Some(Circumstance::Abandoned { holder: grant.client, by })
+        let delay = next.at.since(exit.min(belief.range.to));
+        (was_holder && next.client != client)
+            .then_some(Circumstance::Takeover { successor: next.client, delay })
     }
 
     /// Returns the first overlap from a finding's start on that involves one of its clients.
@@ -461,7 +472,11 @@ impl<'a> Facts<'a> {
         {
             return Some(Circumstance::Skipped { client, cause });
         }
-        let are_rightful = only(self.history.writes.iter().map(Operation::is_rightful))?;
+        let is_write = |it: &&Message| it.name.kind == RequestKind::Write && !it.name.reply;
+        let have_arrived =
+            self.history.messages.iter().filter(is_write).all(|it| Loss::of(it).is_none());
+        let are_rightful =
+            only(self.history.writes.iter().map(Operation::is_rightful))? && have_arrived;
         self.idle_pause()
             .filter(|_| !rows.is_empty())
             .or_else(|| self.closest_call(rows))

@@ -11,11 +11,11 @@
 //!
 //! Record ids increase through the trace, so comparing them orders events within one instant.
 
-use crate::check::{Monitors, RawFinding, Termination};
+use crate::check::{Monitors, RawFinding};
 use crate::model::resource::Check;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::{BeliefEnd, Decision, ExitCause, Note, Outcome, Reason, RoundSkip};
+use crate::sim::protocol::{BeliefEnd, Decision, ExitCause, Note, Outcome, Reason};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{Grant, History, Operation, PauseSpan};
@@ -103,21 +103,6 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Returns how the holder of `grant` first terminated, if it had by the time `until`.
-    pub(super) fn termination(&self, grant: &Grant, until: Instant) -> Option<Termination> {
-        let since_grant = self.trace.records[grant.record.index()..].iter();
-        let records = since_grant.take_while(|record| record.at <= until);
-        records.filter(|record| record.process == grant.client).find_map(|record| {
-            match record.kind {
-                RecordKind::Crashed => Some(Termination::Crashed),
-                RecordKind::Note { note: Note::ShutdownStarted, .. } => Some(Termination::ShutDown),
-                RecordKind::Note { note: Note::Exited { .. }, .. } => Some(Termination::Exited),
-                RecordKind::Note { note: Note::ProgramEnded, .. } => Some(Termination::Finished),
-                _ => None,
-            }
-        })
-    }
-
     /// Returns whether the holder of `grant` had sent its release by the time `at`.
     pub(super) fn has_released(&self, grant: &Grant, at: Instant) -> bool {
         self.history.clients[grant.client.index()].notes_between(grant.at, at).any(|entry| {
@@ -146,25 +131,6 @@ impl<'a> Facts<'a> {
             .outages_of(grant.client)
             .any(|outage| (grant.at..=at).contains(&outage.range.from));
         !has_finished && !has_released && (has_stopped_believing || has_crashed)
-    }
-
-    /// Returns the abandoned grant that made a client exit or skip a round, once for each time.
-    pub(super) fn skipped_runs(&self) -> impl Iterator<Item = &Grant> {
-        self.run_info.clients().flat_map(move |client| {
-            let notes = self.history.clients[client.index()].notes.iter();
-            notes
-                .filter(|entry| {
-                    matches!(
-                        entry.note,
-                        Note::Exited { reason: ExitCause::NotGranted }
-                            | Note::RoundSkipped { cause: RoundSkip::Denied, .. }
-                    )
-                })
-                .filter_map(move |exit| {
-                    let holder = self.other_holder(client, exit.at)?;
-                    self.is_abandoned(holder, exit.at).then_some(holder)
-                })
-        })
     }
 
     /// Returns the client that released the lock of one party to an overlap, and that party's grant.

@@ -25,7 +25,10 @@ const WAIT_FINDINGS: [FindingId; 5] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Hindrance {
     Wait(WaitReason),
-    NoLeader(Duration),
+    NoLeader {
+        duration: Duration,
+        is_ongoing: bool,
+    },
     /// Others waited for this client's lease after its TTL had passed.
     Overdue {
         holder: ProcessId,
@@ -44,6 +47,8 @@ pub(crate) enum Hindrance {
 pub(crate) struct WaitReason {
     /// `None` if the lock is stuck for good.
     pub(super) duration: Option<Duration>,
+    /// Whether the run ended during the wait.
+    pub(super) is_ongoing: bool,
     pub(super) lock_delay: Duration,
     /// An outage for all clients that covers a quarter of the wait, without the rest of it.
     pub(super) outage: Option<Outage>,
@@ -127,7 +132,9 @@ impl<'a> Facts<'a> {
     pub(super) fn main_hindrance(&self, waits: &[Wait]) -> Option<MainHindrance> {
         if self.raft().is_some() {
             let gap = first_max(self.findings(FindingId::Unavailability), |it| it.duration)?;
-            return Some(MainHindrance::new(Hindrance::NoLeader(gap.range().duration()), gap));
+            let is_ongoing = gap.range().to == self.history.end;
+            let kind = Hindrance::NoLeader { duration: gap.range().duration(), is_ongoing };
+            return Some(MainHindrance::new(kind, gap));
         }
         if let Some(stuck) = self.stuck_lock(waits) {
             return Some(stuck);
@@ -183,6 +190,7 @@ impl<'a> Facts<'a> {
             && self.cut_off.is_none_or(<[_]>::is_empty);
         let reason = WaitReason {
             duration: None,
+            is_ongoing: true,
             lock_delay: Duration::ZERO,
             outage: None,
             state: part.state,
@@ -234,6 +242,7 @@ impl<'a> Facts<'a> {
         let share_of = |total: Duration| (filled.times(4) < total.times(3)).then_some(filled);
         let reason = WaitReason {
             duration: Some(wait.range.duration()),
+            is_ongoing: wait.range.to == self.history.end,
             lock_delay,
             outage,
             state,

@@ -15,7 +15,7 @@ use crate::sim::protocol::{
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
-use crate::trace::{ProgramInfo, WriteInfo, WriteStep};
+use crate::trace::{WriteInfo, WriteStep};
 
 keyword_enums! {
     /// What became of a write that no resource handled.
@@ -52,8 +52,6 @@ pub struct MissingWrites {
     pub at: Instant,
     /// Why the client did not send them, or `None` if it did.
     pub stop: Option<Stop>,
-    /// Whether other clients did the same work, so that these writes would only have repeated it.
-    pub is_work_done: bool,
     /// The record that settled the fate, or else the last record of the run.
     pub record: RecordId,
 }
@@ -143,9 +141,8 @@ pub(super) struct Ending {
 }
 
 impl MissingWrites {
-    /// Returns whether the work should have been done, and never will be.
-    pub const fn is_failure(&self) -> bool {
-        self.fate.is_failure() && !self.is_work_done
+    pub(super) fn includes(&self, write: WriteStep) -> bool {
+        self.client == write.client && self.numbers.contains(&write.n)
     }
 }
 
@@ -195,39 +192,25 @@ impl<'a> Facts<'a> {
             missing.extend(self.entry(client, lost, Fate::Lost, first_loss.map(|it| it.record)));
             missing.extend(self.entry(client, in_flight, Fate::InFlight, None));
 
-            let mut unsent = self.unsent_writes(program, &attempts);
-            if !self.run_info.tested_resources.is_empty() {
-                unsent.retain(|n| self.history.skip_cause(client, *n).is_none());
-            }
+            let mut unsent = Vec::from_iter(program.writes.iter().map(|write| write.n));
+            unsent.retain(|n| !attempts.contains_key(n) && !self.was_skipped(client, *n));
             missing.extend(self.take_skipped_rounds(client, &mut unsent));
+            // A loop that could not finish in any case stands for an endless one.
+            if program.earliest_end > self.config.until {
+                self.drop_later_rounds(client, &mut unsent);
+            }
             if let Some(Ending { stop, record }) = self.ending(client)
                 && let Some(entry) = self.entry(client, unsent, stop.fate(), record)
             {
                 missing.push(MissingWrites { stop: Some(stop), ..entry });
             }
         }
-        for writes in &mut missing {
-            let client = writes.client;
-            writes.is_work_done = writes.numbers.iter().all(|n| self.is_work_done(client, *n));
-        }
         missing
     }
 
-    /// Returns whether the effect of a write has happened, or its job's addition has been made.
-    pub(super) fn is_work_done(&self, client: ProcessId, n: u16) -> bool {
-        let run_info = self.run_info;
-        let deposit =
-            |client, n| run_info.additions.get(&WriteStep { client, n }).map(|it| it.deposit);
-        let Some(&WriteInfo { resource, value, .. }) = run_info.write_info(client, n) else {
-            return false;
-        };
-        self.history.accepted_writes(resource).any(|other| match deposit(client, n) {
-            Some(own) => deposit(other.client, other.n) == Some(own),
-            None => {
-                run_info.has_effects(resource)
-                    && other.effect == run_info.effect_name(resource, value)
-            }
-        })
+    /// Returns whether a client left out a write because its condition was false.
+    pub(super) fn was_skipped(&self, client: ProcessId, n: u16) -> bool {
+        !self.run_info.tested_resources.is_empty() && self.history.skip_cause(client, n).is_some()
     }
 
     /// Removes the writes of skipped rounds from `unsent`, and returns one entry for each reason.
@@ -277,18 +260,15 @@ impl<'a> Facts<'a> {
         requests.map(|request| request.name.n).chain(committed.map(|write| write.n)).collect()
     }
 
-    /// Returns the numbers of the writes that a client never tried to send.
-    fn unsent_writes(
-        &self,
-        program: &ProgramInfo,
-        attempts: &BTreeMap<u16, Vec<&Message>>,
-    ) -> Vec<u16> {
-        let unsent = || program.writes.iter().filter(|write| !attempts.contains_key(&write.n));
-        // A loop that could not finish in any case stands for an endless one.
-        let is_endless = program.earliest_end > self.config.until;
-        let current_round = unsent().next().map(|write| write.round);
-        let counts = |write: &&WriteInfo| !is_endless || Some(write.round) == current_round;
-        unsent().filter(counts).map(|write| write.n).collect()
+    /// Keeps only the `unsent` writes of the current round, and of rounds that were due in the run.
+    fn drop_later_rounds(&self, client: ProcessId, unsent: &mut Vec<u16>) {
+        let write = |n: &u16| self.run_info.write_info(client, *n);
+        let current_round = unsent.first().and_then(write).map(|it| it.round);
+        let counts = |write: &WriteInfo| {
+            Some(write.round) == current_round
+                || write.tick.is_some_and(|it| it.at < self.history.end)
+        };
+        unsent.retain(|n| write(n).is_some_and(counts));
     }
 
     /// Returns `None` if there are no `numbers`. Without a `record`, the end of the run is the time.
@@ -309,7 +289,6 @@ impl<'a> Facts<'a> {
             numbers,
             at: record.map_or(self.history.end, |record| self.trace.get(record).at),
             stop: None,
-            is_work_done: false,
             record: record.unwrap_or(self.trace.records.last()?.number),
         })
     }
@@ -346,28 +325,25 @@ impl<'a> Facts<'a> {
         let outages = || self.history.outages_of(client);
         let restarts =
             outages().filter(|outage| outage.has_ended).map(|outage| outage.start_record);
-        let last_restart = restarts.max();
-        let since_restart = notes.iter().rev().take_while(|entry| {
-            Some(entry.record) > last_restart && entry.note != Note::ProgramRestarted
-        });
+        // A process that restarts after the end of its program does not run it again.
+        let last_attempt = notes.iter().rev().take_while(|it| it.note != Note::ProgramRestarted);
+        let is_end = |it: &&ClientNote| {
+            matches!(it.note, Note::ProgramEnded | Note::Exited { reason: ExitCause::Step })
+        };
+        let end = last_attempt.clone().filter(is_end).last();
+        let last_restart = restarts.filter(|it| end.is_none_or(|end| *it < end.record)).max();
+        let since_restart = last_attempt.take_while(|entry| Some(entry.record) > last_restart);
 
         // A skipped write comes before the program's end, so it is the first reason.
         if let Some(entry) = since_restart.clone().find(|entry| entry.note == Note::WriteSkipped) {
             return Some(self.exit_stop(client, entry, ExitCause::ReadFailed).at(entry.record));
         }
-        let mut has_finished = false;
-        for entry in since_restart {
-            match entry.note {
-                Note::Exited { reason: ExitCause::Step } | Note::ProgramEnded => {
-                    has_finished = true
-                }
-                Note::Exited { reason } => {
-                    return Some(self.exit_stop(client, entry, reason).at(entry.record));
-                }
-                _ => {}
+        for entry in since_restart.filter(|entry| !is_end(entry)) {
+            if let Note::Exited { reason } = entry.note {
+                return Some(self.exit_stop(client, entry, reason).at(entry.record));
             }
         }
-        if has_finished {
+        if end.is_some() {
             return None;
         }
         let crash = outages().last()?;
@@ -497,7 +473,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns whether a client might get further if the run went on.
-    fn may_continue(&self, client: ProcessId) -> bool {
+    pub(super) fn may_continue(&self, client: ProcessId) -> bool {
         self.history.is_truncated || self.cut_off.is_none_or(|clients| clients.contains(&client))
     }
 }

@@ -1,13 +1,12 @@
 //! What a headline reports, as values that reruns can compare.
 
-use crate::check::RawFinding;
 use crate::report::facts::only;
 use crate::report::hindrance::{Hindrance, StepDown};
 use crate::report::missing::Stop;
 use crate::report::table::Row;
 use crate::sim::id::ProcessId;
 
-/// The first sentence of a headline. Each count is a count of the table's rows.
+/// The first sentence of a headline, or a reason for its count of unfinished work. Each count is a count of the table's rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
     /// The final data lacks one update for each entry, which is the update's client.
@@ -43,16 +42,12 @@ pub(crate) enum Outcome {
         requests: Requests,
         is_rightful: bool,
     },
-    /// Several of the `sent` writes failed.
-    Failures {
+    /// Several of the `sent` writes were rejected.
+    Rejections {
         sent: Requests,
         rejected: usize,
-        lost: usize,
     },
-    Deduplicated {
-        resource: ProcessId,
-        clients: Vec<ProcessId>,
-    },
+    Deduplicated(Requests),
     Reordered(Requests),
     LateWrites(Requests),
     /// The writes of one client never arrived, possibly after its `step_down`.
@@ -61,14 +56,6 @@ pub(crate) enum Outcome {
         has_written: bool,
         step_down: Option<StepDown>,
     },
-    /// Writes of several clients never arrived.
-    SeveralMissing {
-        clients: Vec<ProcessId>,
-        count: usize,
-        have_written: bool,
-    },
-    /// This many times, a client exited because a stopped holder still had the lock.
-    SkippedRuns(usize),
     Hindered(Hindrance),
 
     /// These clients believed at the same time that they held the lock.
@@ -92,7 +79,7 @@ pub(crate) enum Outcome {
         count: usize,
     },
     NothingWritten,
-    /// No program has a write, and this client stopped early.
+    /// This client stopped early.
     Interrupted {
         client: ProcessId,
         stop: Stop,
@@ -118,15 +105,6 @@ pub(crate) struct Omission {
     pub(super) numbers: Vec<u16>,
     /// `None` if they were sent and lost.
     pub(super) stop: Option<Stop>,
-}
-
-/// What a cause would explain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Problem {
-    /// A harm, a hindrance or an overlap.
-    Finding(RawFinding),
-    /// The writes that were lost or never sent.
-    MissingWrites,
 }
 
 /// Some rows of the table, and what all of them have in common.

@@ -1,23 +1,25 @@
 //! Assembles the report of one run.
 
 use crate::check::Monitors;
+use crate::check::RawFinding;
 use crate::report::cause::Cause;
 use crate::report::facts::Facts;
 use crate::report::finding::Finding;
 use crate::report::hindrance::{Hindrance, WaitReason};
 use crate::report::missing::MissingWrites;
-use crate::report::outcome::Problem;
+use crate::report::outcome::Outcome;
 use crate::report::raft::LeaderChange;
 use crate::report::subject::Focus;
 use crate::report::summary::Summary;
 use crate::report::table::Table;
+use crate::report::tally::Tally;
 use crate::report::wait::Wait;
 use crate::report::wording::{Harm, Headline, cut_off_clause, harms};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::History;
-use crate::trace::{MonitorConfig, Record, RunInfo, Trace};
-use crate::verdict::{FindingId, Metrics, Verdict};
+use crate::trace::{MonitorConfig, Record, RunInfo, Trace, WriteStep};
+use crate::verdict::{FindingId, Metrics, Severity, Verdict};
 
 /// An interval in which two or more clients believed they held the lease.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,9 +37,11 @@ pub struct Report {
     /// Whether the run did harm.
     pub verdict: Verdict,
     /// Whether the clients made progress, which means that no finding is a
-    /// [hindrance](crate::Severity::Hindrance). A stale write that is rejected is none.
+    /// [hindrance](Severity::Hindrance), and that the tally has no failure.
     pub progress: bool,
-    /// The outcome and its main reason, without the verdict's title.
+    /// The state of each piece of work.
+    pub tally: Tally,
+    /// The outcome and its main reason, without the [title](Self::title).
     pub headline: Headline,
     /// The operations that the headline names.
     pub focus: Focus,
@@ -74,9 +78,43 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns what the headline complains of, if anything.
-    pub fn problem(&self) -> Option<Problem> {
+    /// Returns the words before the headline, such as "Harmless, but unfinished".
+    pub const fn title(&self) -> &'static str {
+        match self.verdict {
+            Verdict::Harmful => "Harmful",
+            Verdict::Harmless if self.is_unfinished() => "Harmless, but unfinished",
+            Verdict::Harmless if !self.progress => "Harmless, but held up",
+            Verdict::Harmless => "Harmless",
+        }
+    }
+
+    /// Returns the harm, hindrance or overlap that the headline complains of, if any.
+    pub fn problem(&self) -> Option<RawFinding> {
         self.summary.problem
+    }
+
+    /// Returns the writes whose absence the headline explains: one of each piece that is not done,
+    /// or else the first that it says never arrived.
+    pub fn missed_writes(&self) -> Vec<WriteStep> {
+        match &self.summary.outcome {
+            _ if self.is_unfinished() => self.tally.failures().map(|it| it.write).collect(),
+            Outcome::Missing { writes, .. } if self.problem().is_none() => {
+                vec![WriteStep { client: writes.client, n: writes.numbers[0] }]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns whether `rerun` misses one of this run's [`Self::missed_writes`] as well.
+    pub fn is_missed_in(&self, rerun: &Self, write: WriteStep) -> bool {
+        if self.is_unfinished() {
+            return rerun.tally.piece(write).is_some_and(|piece| piece.failure().is_some());
+        }
+        let end = |report: &Self| {
+            let writes = report.missing_writes.iter().find(|it| it.includes(write))?;
+            Some((writes.fate, writes.stop))
+        };
+        end(rerun) == end(self)
     }
 
     /// Returns the records behind the wait in the headline, if they explain it without a rerun.
@@ -111,12 +149,6 @@ impl Report {
             .then_some(hindrance.range)
     }
 
-    /// Returns whether a resource skipped a write because a different write had used its key.
-    pub fn is_key_collision(&self, write: RecordId) -> bool {
-        let mut collisions = self.findings.iter().filter(|it| it.id == FindingId::KeyCollision);
-        collisions.any(|finding| finding.records.last() == Some(&write))
-    }
-
     /// Checks and explains a stored run that may go on after its last record.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         Self::with_cut_off(run_info, config, trace, None)
@@ -147,12 +179,13 @@ impl Report {
         let missing_writes = facts.missing_writes();
         let table = Table::new(facts, &missing_writes);
         let waits = facts.waits();
-        let progress = monitors.has_progress();
-        let is_held_up = verdict == Verdict::Harmless && !progress;
+        let tally = facts.tally(&missing_writes);
+        let progress = !monitors.has_hindrance() && tally.main_failure().is_none();
+        let is_held_up = verdict == Verdict::Harmless && monitors.has_hindrance();
         let hindrance = is_held_up.then(|| facts.main_hindrance(&waits)).flatten();
         let hindrance = hindrance.as_ref();
-        let subject = facts.select_subject(hindrance, &missing_writes, &table);
-        let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table);
+        let subject = facts.select_subject(hindrance, &missing_writes, &table, &tally);
+        let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table, &tally);
         let overlaps = monitors
             .overlaps()
             .iter()
@@ -170,6 +203,7 @@ impl Report {
             has_untested_causes: false,
             table,
             missing_writes,
+            tally,
             findings: monitors.findings().iter().map(Finding::new).collect(),
             overlaps: overlaps.collect(),
             waits,
@@ -191,9 +225,15 @@ impl Report {
         self.verdict == Verdict::Harmless && self.progress
     }
 
-    /// Returns whether the run was harmless, but did not make progress.
+    /// Returns whether the run was harmless, but had a [hindrance](Severity::Hindrance).
     pub fn is_held_up(&self) -> bool {
-        self.verdict == Verdict::Harmless && !self.progress
+        let is_hindrance = |finding: &Finding| finding.id.severity() == Severity::Hindrance;
+        self.verdict == Verdict::Harmless && self.findings.iter().any(is_hindrance)
+    }
+
+    /// Returns whether the run was harmless, but some piece of its work will never be done.
+    pub const fn is_unfinished(&self) -> bool {
+        self.summary.count.is_some()
     }
 
     /// Returns whether the pause or fault that starts with `record` is one of the causes.

@@ -1,8 +1,8 @@
 //! Selects the event that explains the verdict.
 //!
-//! The data comes first. The event is a *harm* if there is one; otherwise a write that was rejected,
-//! late or never made; and otherwise a *hindrance*, which is something that kept clients from
-//! working.
+//! The data comes first. The event is a *harm* if there is one; otherwise what left work undone;
+//! otherwise a write that was rejected, late or never made; and otherwise a *hindrance*, which is
+//! something that kept clients from working.
 
 use std::collections::BTreeSet;
 
@@ -11,6 +11,7 @@ use crate::report::facts::Facts;
 use crate::report::hindrance::MainHindrance;
 use crate::report::missing::MissingWrites;
 use crate::report::table::Table;
+use crate::report::tally::{Failure, Tally};
 use crate::sim::id::RecordId;
 use crate::sim::protocol::{MessageName, Outcome, RequestKind};
 use crate::trace::history::{History, Operation};
@@ -24,8 +25,6 @@ pub(super) enum Subject<'a> {
     Write(&'a Operation),
     /// Writes that were lost or never sent.
     Missing(&'a MissingWrites),
-    /// Clients that exited because the lock's holder had stopped without releasing it.
-    SkippedRuns,
     Hindrance(&'a MainHindrance),
     /// An uneventful run.
     Nothing,
@@ -55,32 +54,16 @@ impl<'a> Facts<'a> {
         hindrance: Option<&'a MainHindrance>,
         missing: &'a [MissingWrites],
         table: &Table,
+        tally: &Tally,
     ) -> Subject<'a> {
         let finding = |ids: &[FindingId]| self.first_finding(ids).map(Subject::Finding);
         let write = |outcome: Outcome| {
             self.history.writes.iter().find(|write| write.outcome == outcome).map(Subject::Write)
         };
-        let failures = || missing.iter().filter(|writes| writes.is_failure());
-        let first_failure = failures().min_by_key(|writes| (writes.at, writes.record));
-        // One client that misses its write is named. Several that skip their run are counted.
-        let skipped_count = self.skipped_runs().count();
-        let has_skipped_runs = skipped_count > usize::from(first_failure.is_some());
+        // A client that stopped says more than the messages that were lost before.
+        let omissions = missing.iter().filter(|writes| tally.lacks(writes));
+        let first_omission = omissions.min_by_key(|it| (it.stop.is_none(), it.at, it.record));
 
-        // A rejected write that was made again matters less than one that never landed.
-        let mut rejected = self.history.writes.iter().filter(|it| it.outcome == Outcome::Rejected);
-        let is_first_redone = rejected.next().is_some_and(|write| self.history.was_redone(write));
-        let failed_write = || {
-            self.history
-                .failed_writes()
-                .next()
-                .map(Subject::Write)
-                .or(first_failure.map(Subject::Missing))
-        };
-
-        // So does a harmless write, if an amount is missing from the balance.
-        let missing_amount = failures().find(|writes| {
-            writes.numbers.iter().any(|n| self.run_info.addition(writes.client, *n).is_some())
-        });
         // Writes are late because of a release of another client's lock, and not the other way.
         let foreign_release =
             self.main_overlap().filter(|overlap| self.foreign_release_before(overlap).is_some());
@@ -91,18 +74,34 @@ impl<'a> Facts<'a> {
         self.main_harm(table)
             .map(Subject::Finding)
             .or_else(|| finding(&[FindingId::HalfDone]))
+            .or_else(|| self.failure_subject(tally.main_failure()?, missing))
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
             .or_else(|| finding(&[FindingId::AllWritesRejected]))
-            .or_else(|| failed_write().filter(|_| is_first_redone))
             .or_else(|| finding(&[FindingId::StaleWriteRejected]))
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| finding(&[FindingId::OwnWritesReordered]))
-            .or(harmless_write.map(|write| missing_amount.map_or(write, Subject::Missing)))
-            .or_else(|| has_skipped_runs.then_some(Subject::SkippedRuns))
-            .or(first_failure.map(Subject::Missing))
+            .or(harmless_write)
+            .or(first_omission.map(Subject::Missing))
             .or(hindrance.map(Subject::Hindrance))
             .or_else(|| self.main_overlap().map(Subject::Finding))
             .unwrap_or(Subject::Nothing)
+    }
+
+    /// Returns the event that ended a write whose work is not done.
+    pub(super) fn failure_subject(
+        &self,
+        failure: Failure,
+        missing: &'a [MissingWrites],
+    ) -> Option<Subject<'a>> {
+        if let Some(writes) = missing.iter().find(|it| it.includes(failure.write)) {
+            return Some(Subject::Missing(writes));
+        }
+        let findings = self.monitors.findings().iter();
+        let own = findings.filter(|it| it.evidence.offending == Some(failure.record));
+        match own.min_by_key(|it| it.id.severity() != Severity::Hindrance) {
+            Some(finding) => Some(Subject::Finding(finding)),
+            None => self.history.operation(failure.record).map(Subject::Write),
+        }
     }
 
     pub(super) fn focus(&self, subject: Subject<'_>) -> Focus {

@@ -1,20 +1,20 @@
 //! Sums up the table of writes for the headline.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use crate::check::RawFinding;
 use crate::report::circumstance::Circumstance;
 use crate::report::facts::Facts;
 use crate::report::hindrance::{Hindrance, MainHindrance};
 use crate::report::missing::{Fate, MissingWrites, Stop};
-use crate::report::outcome::{Omission, Outcome, Problem, Requests};
+use crate::report::outcome::{Omission, Outcome, Requests};
 use crate::report::raft::RaftFacts;
 use crate::report::subject::Subject;
 use crate::report::table::{Intent, Row, Status, Table};
+use crate::report::tally::{Count, Failure, PieceState, Stage, Tally};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{self, LossSignal, Note};
 use crate::trace::history::Operation;
-use crate::trace::{RecordKind, WriteStep};
 use crate::verdict::{FindingId, Severity, Verdict};
 
 const ACCEPTED: Status = Status::Decided(protocol::Outcome::Accepted);
@@ -30,18 +30,19 @@ pub(crate) struct Summary {
     pub(super) other_harm: Requests,
     /// The accepted late writes of a run that did harm.
     pub(super) late_writes: Requests,
-    /// The deposits that did not land, apart from those that the outcome counts.
-    pub(super) other_deposits: Vec<WriteStep>,
-    /// The writes that did not land, although their work was not done.
-    pub(super) failed_writes: Vec<WriteStep>,
+    /// How much got done, if the run is harmless but unfinished. The outcome is then its reason.
+    pub(super) count: Option<Count>,
+    /// The other reasons for that count.
+    pub(super) other_reasons: Vec<Outcome>,
     /// How the work was held up, whichever sentence of the headline says so.
     pub(crate) hindrance: Option<MainHindrance>,
     pub(super) circumstance: Option<Circumstance>,
-    pub(crate) problem: Option<Problem>,
+    /// The harm, hindrance or overlap that a cause would explain.
+    pub(crate) problem: Option<RawFinding>,
 }
 
 /// An outcome, with the rows that it counts.
-struct Tally<'a> {
+struct Counted<'a> {
     outcome: Outcome,
     rows: Vec<&'a Row>,
 }
@@ -52,6 +53,7 @@ struct Summarizer<'a> {
     facts: Facts<'a>,
     table: &'a Table,
     missing: &'a [MissingWrites],
+    tally: &'a Tally,
     hindrance: Option<Hindrance>,
 }
 
@@ -62,10 +64,18 @@ impl Summary {
         hindrance: Option<&MainHindrance>,
         missing: &[MissingWrites],
         table: &Table,
+        tally: &Tally,
     ) -> Self {
         let summarizer =
-            Summarizer { facts, table, missing, hindrance: hindrance.map(|it| it.kind) };
-        let Tally { outcome, rows } = summarizer.tally(subject);
+            Summarizer { facts, table, missing, tally, hindrance: hindrance.map(|it| it.kind) };
+        let verdict = facts.monitors.verdict();
+        let count = tally.count(facts.run_info).filter(|_| verdict == Verdict::Harmless);
+        let mut reasons = match count {
+            Some(_) => summarizer.reasons_for_count(hindrance).into_iter(),
+            None => Vec::new().into_iter(),
+        };
+        let Counted { outcome, rows } =
+            reasons.next().unwrap_or_else(|| summarizer.outcome(subject));
         let finding = match subject {
             Subject::Finding(finding) => Some(finding),
             Subject::Hindrance(hindrance) => Some(&hindrance.finding),
@@ -73,50 +83,37 @@ impl Summary {
         };
         let is_bad = |finding: &&RawFinding| finding.id.severity() != Severity::Remark;
         let hindrance = hindrance.filter(|hindrance| match subject {
+            _ if matches!(outcome, Outcome::Hindered(_)) => true,
             Subject::Finding(finding) if is_bad(&finding) => false,
-            _ => summarizer.adds_to(hindrance, &outcome),
+            // The count has already said that the work stopped.
+            _ if count.is_some() => {
+                matches!(hindrance.kind, Hindrance::Wait(_))
+                    && hindrance.finding.id != FindingId::WorkStopped
+            }
+            _ => adds_to(hindrance.kind, &outcome),
         });
-
-        let verdict = facts.monitors.verdict();
         // The harm may be yet to come.
-        let caveat = facts
-            .early_end()
-            .filter(|_| verdict == Verdict::Harmless && facts.monitors.has_progress());
+        let is_clean =
+            verdict == Verdict::Harmless && count.is_none() && !facts.monitors.has_hindrance();
+        let caveat = facts.early_end().filter(|_| is_clean);
         let problem = match outcome {
             _ if caveat.is_some() => None,
-            _ if let Some(hindrance) = hindrance => Some(Problem::Finding(hindrance.finding)),
-            Outcome::Missing { .. } | Outcome::SeveralMissing { .. } => {
-                Some(Problem::MissingWrites)
-            }
-            Outcome::Overlap(_) | Outcome::ForeignRelease { .. } => {
-                finding.copied().map(Problem::Finding)
-            }
-            _ => finding.filter(is_bad).copied().map(Problem::Finding),
+            _ if let Some(hindrance) = hindrance => Some(hindrance.finding),
+            Outcome::Overlap(_) | Outcome::ForeignRelease { .. } => finding.copied(),
+            _ => finding.filter(is_bad).copied(),
         };
 
         let other_harm =
             summarizer.rows(|row| row.is_harmful() && row.finding != finding.map(|it| it.id));
         let late_writes = summarizer
             .rows(|row| verdict == Verdict::Harmful && row.status == ACCEPTED && row.is_late());
-        let failed_writes = summarizer.failed_writes();
-        let is_counted = |step: &WriteStep| match &outcome {
-            Outcome::Missing { writes, .. } => {
-                writes.client == step.client && writes.numbers.contains(&step.n)
-            }
-            Outcome::SeveralMissing { .. } => summarizer
-                .undone()
-                .any(|it| it.client == step.client && it.numbers.contains(&step.n)),
-            Outcome::HalfDone(clients) => clients.contains(&step.client),
-            Outcome::Failures { .. } => table.sent_writes().any(|row| row.step() == Some(*step)),
-            _ => rows.iter().any(|row| row.step() == Some(*step)),
-        };
-        let mut other_deposits = failed_writes.clone();
-        other_deposits
-            .retain(|it| facts.run_info.deposit(it.client, it.n).is_some() && !is_counted(it));
+        let explained =
+            if matches!(outcome, Outcome::Hindered(_)) { problem.as_ref() } else { finding };
+
         Self {
-            other_deposits,
-            failed_writes,
-            circumstance: caveat.or_else(|| facts.circumstance(&outcome, finding, &rows)),
+            count,
+            other_reasons: reasons.map(|reason| reason.outcome).collect(),
+            circumstance: caveat.or_else(|| facts.circumstance(&outcome, explained, &rows)),
             outcome,
             other_harm: Requests::new(&other_harm),
             late_writes: Requests::new(&late_writes),
@@ -126,13 +123,13 @@ impl Summary {
     }
 }
 
-impl<'a> Tally<'a> {
+impl<'a> Counted<'a> {
     fn new(rows: Vec<&'a Row>, outcome: impl FnOnce(Requests) -> Outcome) -> Self {
         Self { outcome: outcome(Requests::new(&rows)), rows }
     }
 }
 
-impl From<Outcome> for Tally<'_> {
+impl From<Outcome> for Counted<'_> {
     fn from(outcome: Outcome) -> Self {
         Self { outcome, rows: Vec::new() }
     }
@@ -151,17 +148,15 @@ impl<'a> Summarizer<'a> {
         self.facts.run_info.clients().filter(|client| is_match(*client)).collect()
     }
 
-    fn tally(self, subject: Subject<'_>) -> Tally<'a> {
+    fn outcome(self, subject: Subject<'_>) -> Counted<'a> {
         match subject {
             Subject::Finding(finding) => self.finding(finding),
             Subject::Write(write) if write.reason.is_some() => self.rejection(write),
             Subject::Write(&Operation { resource, .. }) => {
                 let rows = self.rows(|row| row.status == SKIPPED && row.resource == resource);
-                let clients = self.clients(|client| rows.iter().any(|row| row.client == client));
-                Tally { outcome: Outcome::Deduplicated { resource, clients }, rows }
+                Counted::new(rows, Outcome::Deduplicated)
             }
             Subject::Missing(writes) => self.missing(writes),
-            Subject::SkippedRuns => Outcome::SkippedRuns(self.facts.skipped_runs().count()).into(),
             Subject::Hindrance(hindrance) => {
                 self.done_once().unwrap_or(Outcome::Hindered(hindrance.kind)).into()
             }
@@ -169,7 +164,47 @@ impl<'a> Summarizer<'a> {
         }
     }
 
-    fn finding(self, finding: &RawFinding) -> Tally<'a> {
+    /// Returns the different reasons for work that is not done, beginning with the main failure's.
+    fn reasons_for_count(self, hindrance: Option<&MainHindrance>) -> Vec<Counted<'a>> {
+        if let Some(MainHindrance { kind: kind @ Hindrance::Wait(wait), range, .. }) = hindrance {
+            let was_kept_out =
+                |it: Failure| it.stage <= Stage::NoLock && (range.from..=range.to).contains(&it.at);
+            if wait.duration.is_none() || self.tally.failures().any(was_kept_out) {
+                return vec![Outcome::Hindered(*kind).into()];
+            }
+        }
+
+        let mut failures =
+            Vec::from_iter(self.tally.main_failure().into_iter().chain(self.tally.failures()));
+        // Rejections are counted together, and a client's unsent writes share their record.
+        failures.dedup_by_key(|it| {
+            (it.stage, it.write.client, (it.stage < Stage::Skipped).then_some(it.record))
+        });
+        let mut reasons: Vec<Counted<'_>> = Vec::new();
+        for subject in
+            failures.iter().filter_map(|it| self.facts.failure_subject(*it, self.missing))
+        {
+            let mut reason = self.outcome(subject);
+            // The count has already said that writes are missing.
+            if let Outcome::Missing {
+                writes: Omission { client, stop: Some(stop), .. },
+                step_down,
+                ..
+            } = reason.outcome
+            {
+                reason.outcome = match step_down {
+                    Some(step_down) => Outcome::Hindered(Hindrance::StepDown(step_down)),
+                    None => Outcome::Interrupted { client, stop },
+                };
+            }
+            if reasons.iter().all(|known| known.outcome != reason.outcome) {
+                reasons.push(reason);
+            }
+        }
+        reasons
+    }
+
+    fn finding(self, finding: &RawFinding) -> Counted<'a> {
         let facts = self.facts;
         let operation = facts.operation(finding.evidence.offending);
         let rows = self.rows(|row| row.finding == Some(finding.id));
@@ -210,7 +245,7 @@ impl<'a> Summarizer<'a> {
             FindingId::OwnWritesReordered => Outcome::Reordered(requests),
             FindingId::LateWriteAccepted => {
                 let late = self.rows(|row| row.status == ACCEPTED && row.is_late());
-                return Tally::new(late, Outcome::LateWrites);
+                return Counted::new(late, Outcome::LateWrites);
             }
             FindingId::Overlap if let Some(outcome) = self.own_decision() => outcome,
             FindingId::Overlap => match facts.foreign_release_before(finding) {
@@ -220,7 +255,7 @@ impl<'a> Summarizer<'a> {
             _ if let Some(rejected) = operation => return self.rejection(rejected),
             _ => return self.uneventful(),
         };
-        Tally { outcome, rows }
+        Counted { outcome, rows }
     }
 
     fn is_oversold(self, resource: ProcessId) -> bool {
@@ -240,39 +275,30 @@ impl<'a> Summarizer<'a> {
         }
     }
 
-    /// Names a rejected request, or counts the failed writes if there are several.
-    fn rejection(self, operation: &Operation) -> Tally<'a> {
+    /// Names a rejected request, or counts the rejected writes if none stands out.
+    fn rejection(self, operation: &Operation) -> Counted<'a> {
         let rows = self.writes(REJECTED);
-        // A lost attempt is no news if its retry landed.
-        let has_losses = self.undone().any(|writes| writes.fate == Fate::Lost);
-        if rows.len() <= 1 && !has_losses {
+        let mut for_good = self.facts.history.failed_writes();
+        let is_only_failure =
+            self.tally.main_failure().is_some() && for_good.all(|it| it.record == operation.record);
+        if rows.len() <= 1 || is_only_failure {
             let is_rightful = operation.is_rightful();
             let own = self.rows(|row| row.record == operation.record);
-            return Tally::new(own, |requests| Outcome::Rejected { requests, is_rightful });
+            return Counted::new(own, |requests| Outcome::Rejected { requests, is_rightful });
         }
-        let lost = self.writes(LOST).len();
-        Tally::new(rows, |requests| {
-            if requests.are_late && requests.sender.is_some() && lost == 0 {
+        Counted::new(rows, |requests| {
+            if requests.are_late && requests.sender.is_some() {
                 return Outcome::Rejected { requests, is_rightful: false };
             }
-            Outcome::Failures {
+            Outcome::Rejections {
                 sent: Requests::new(&Vec::from_iter(self.table.sent_writes())),
                 rejected: requests.count,
-                lost,
             }
         })
     }
 
-    /// Names the `writes` that never arrived, or counts them if there are others.
-    fn missing(self, writes: &MissingWrites) -> Tally<'a> {
-        let failures = || self.undone();
-        if failures().count() > 1 {
-            let clients = self.clients(|client| failures().any(|it| it.client == client));
-            let count = failures().map(|it| it.numbers.len()).sum();
-            let have_written = self.table.sent_writes().any(|row| clients.contains(&row.client));
-            return Outcome::SeveralMissing { clients, count, have_written }.into();
-        }
-
+    /// Names the `writes` that never arrived.
+    fn missing(self, writes: &MissingWrites) -> Counted<'a> {
         let client = writes.client;
         let step_down = match self.hindrance {
             Some(Hindrance::StepDown(it)) if it.client == client && writes.stop.is_some() => {
@@ -282,57 +308,10 @@ impl<'a> Summarizer<'a> {
         };
         let has_written = self.table.sent_writes().any(|row| row.client == client);
         let writes = Omission { client, numbers: writes.numbers.clone(), stop: writes.stop };
-        Tally {
+        Counted {
             outcome: Outcome::Missing { writes, has_written, step_down },
             rows: self.rows(|row| row.status == LOST && row.client == client),
         }
-    }
-
-    /// Returns whether a headline that starts with `outcome` should tell a hindrance.
-    fn adds_to(self, hindrance: &MainHindrance, outcome: &Outcome) -> bool {
-        let is_missing =
-            matches!(outcome, Outcome::Missing { .. } | Outcome::SeveralMissing { .. });
-        let is_blocked = self.undone().any(|it| matches!(it.stop, Some(Stop::Blocked { .. })));
-        match (hindrance.kind, outcome) {
-            // The outcome has already said that the client stopped.
-            (Hindrance::Stopped { client, .. }, Outcome::Missing { writes, .. }) => {
-                writes.client != client
-            }
-            // The others would read as the reason for the outcome.
-            (Hindrance::StepDown(_), Outcome::Missing { step_down, .. }) => step_down.is_some(),
-            (Hindrance::Overdue { .. }, _) => !is_missing,
-            (Hindrance::Wait(_), _) if is_missing && is_blocked => {
-                hindrance.range.to == self.facts.history.end
-            }
-            _ => true,
-        }
-    }
-
-    /// Returns the missing writes whose work nobody did.
-    fn undone(self) -> impl Iterator<Item = &'a MissingWrites> {
-        self.missing.iter().filter(|writes| writes.is_failure())
-    }
-
-    /// Returns the writes that were rejected for good, lost or never sent.
-    fn failed_writes(self) -> Vec<WriteStep> {
-        let Facts { run_info, history, trace, .. } = self.facts;
-        // A deposit is owed even if another client had the lock, unless it is part of a schedule.
-        let is_owed = |writes: &&MissingWrites| {
-            let is_round = matches!(
-                trace.get(writes.record).kind,
-                RecordKind::Note { note: Note::RoundSkipped { .. }, .. }
-            );
-            matches!(writes.stop, Some(Stop::StoodBy(_) | Stop::SkippedTurn(_)))
-                && !is_round
-                && writes.numbers.iter().all(|n| run_info.deposit(writes.client, *n).is_some())
-        };
-        let unsent = self.undone().chain(self.missing.iter().filter(is_owed));
-        let mut steps: BTreeSet<_> =
-            history.failed_writes().map(|it| WriteStep { client: it.client, n: it.n }).collect();
-        for MissingWrites { client, numbers, .. } in unsent {
-            steps.extend(numbers.iter().map(|n| WriteStep { client: *client, n: *n }));
-        }
-        steps.into_iter().filter(|it| !self.facts.is_work_done(it.client, it.n)).collect()
     }
 
     /// Returns the effects that happened, if the only missing writes would have repeated them.
@@ -340,7 +319,9 @@ impl<'a> Summarizer<'a> {
         let Facts { run_info, history, .. } = self.facts;
         let effects = self.writes(ACCEPTED);
         let is_all_done = !self.missing.is_empty()
-            && self.missing.iter().all(|writes| writes.is_work_done)
+            && !self.tally.pieces.is_empty()
+            && self.tally.pieces.iter().all(|piece| piece.state == PieceState::Done)
+            && !self.missing.iter().any(|writes| self.tally.lacks(writes))
             && effects.iter().all(|row| run_info.has_effects(row.resource));
         let first = history.operation(effects.first().filter(|_| is_all_done)?.record)?;
         Some(Outcome::DoneOnce { first: first.effect.clone(), count: effects.len() })
@@ -357,7 +338,7 @@ impl<'a> Summarizer<'a> {
         oversold.map(Outcome::Oversold).or(restarted.map(Outcome::StartedOver))
     }
 
-    fn uneventful(self) -> Tally<'a> {
+    fn uneventful(self) -> Counted<'a> {
         let Facts { run_info, history, .. } = self.facts;
         if let Some(outcome) = self.facts.raft().map(group_outcome).or_else(|| self.own_decision())
         {
@@ -367,13 +348,13 @@ impl<'a> Summarizer<'a> {
             return Outcome::Unlocked(write.client).into();
         }
         if let Some(outcome) = self.done_once() {
-            return Tally { outcome, rows: self.writes(ACCEPTED) };
+            return Counted { outcome, rows: self.writes(ACCEPTED) };
         }
         if !history.writes.is_empty() {
             let are_deposits =
                 history.writes.iter().all(|it| run_info.deposit(it.client, it.n).is_some());
             let is_complete = self.missing.is_empty() && history.first_skip().is_none();
-            return Tally::new(self.writes(ACCEPTED), |writes| Outcome::Landed {
+            return Counted::new(self.writes(ACCEPTED), |writes| Outcome::Landed {
                 writes,
                 are_deposits,
                 is_complete,
@@ -392,6 +373,22 @@ impl<'a> Summarizer<'a> {
         });
         let holders = self.clients(|client| !history.clients[client.index()].beliefs.is_empty());
         interruption.unwrap_or(Outcome::Held(holders)).into()
+    }
+}
+
+/// Returns whether a headline that starts with `outcome` should tell a hindrance.
+fn adds_to(hindrance: Hindrance, outcome: &Outcome) -> bool {
+    let Outcome::Missing { writes, step_down, .. } = outcome else { return true };
+    match hindrance {
+        // The outcome has already said that the client stopped.
+        Hindrance::Stopped { client, .. } => writes.client != client,
+        // The others would read as the reason for the outcome.
+        Hindrance::StepDown(_) => step_down.is_some(),
+        Hindrance::Overdue { .. } => false,
+        Hindrance::Wait(wait) => {
+            wait.is_ongoing || !matches!(writes.stop, Some(Stop::Blocked { .. }))
+        }
+        Hindrance::NoLeader { .. } => true,
     }
 }
 

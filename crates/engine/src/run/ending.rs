@@ -7,8 +7,8 @@
 use crate::model::client::{ClientSettings, Op, OpKind};
 use crate::run::{Plan, Simulator};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
-use crate::sim::protocol::{MessageName, Note, Payload};
+use crate::sim::kernel::{FaultKind, FaultSetup, MAX_BACKOFF, MessageFault, Observer};
+use crate::sim::protocol::{MessageName, Note, Outcome, Payload};
 use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::{Record, RecordKind};
 
@@ -25,12 +25,10 @@ pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
     let mut progress = Progress::new(plan, Instant::ZERO);
     simulator.reset(plan, &mut progress);
 
-    let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
-    let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
     let any_op = |_: &Op| true;
-    run_until_settled(simulator, plan, &mut progress, any_op, is_looping);
+    run_until_settled(simulator, plan, &mut progress, any_op, Progress::is_looping);
 
-    if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
+    if progress.is_looping() { progress.last_new_step_at } else { progress.last_active_at }
 }
 
 /// Returns the clients whose reads or writes were cut off by the end of the run.
@@ -54,6 +52,16 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
         // No client had work left, but a request was still served after the end.
         Some(client) if clients.is_empty() => clients.push(client),
         _ => {}
+    }
+
+    // Clients whose job outlasts their lease can start over for ever, and only get to read.
+    let can_start_over = plan.run_info.programs.iter().any(|program| program.restarts_on_loss);
+    if can_start_over && !is_settled && last_fault(plan) <= plan.until() {
+        let is_decided = |progress: &Progress| progress.has_landed_write || progress.is_looping();
+        run_until_settled(simulator, plan, &mut progress, is_access, is_decided);
+        if progress.is_looping() && !progress.has_landed_write {
+            clients.clear();
+        }
     }
     clients
 }
@@ -151,6 +159,9 @@ struct Progress {
     steps_reached: Vec<usize>,
     /// The number of steps started since `last_new_step_at`.
     repeated_steps: usize,
+    /// The number of steps in all programs.
+    step_count: usize,
+    has_landed_write: bool,
     /// The client whose read or write was served last.
     last_served_client: Option<ProcessId>,
 }
@@ -162,8 +173,14 @@ impl Progress {
             last_new_step_at: start,
             steps_reached: vec![0; plan.clients.len()],
             repeated_steps: 0,
+            step_count: plan.clients.iter().map(|client| client.program.len()).sum(),
+            has_landed_write: false,
             last_served_client: None,
         }
+    }
+
+    const fn is_looping(&self) -> bool {
+        self.repeated_steps > MAX_ROUNDS * self.step_count
     }
 }
 
@@ -179,6 +196,9 @@ impl Observer<Payload, Note> for Progress {
                 } else {
                     self.repeated_steps += 1;
                 }
+            }
+            RecordKind::Note { note: Note::Decided(decision), .. } => {
+                self.has_landed_write |= decision.is_write && decision.outcome == Outcome::Accepted;
             }
             // These only update `last_active_at`, below.
             RecordKind::Note {
@@ -249,6 +269,10 @@ fn longest_wait(plan: &Plan) -> Duration {
         }
     }
 
+    // Backoff doubles, so the next retransmission can come as long after an outage as that lasted.
+    if kernel.processes.iter().any(|process| process.connections.is_some()) {
+        wait += last_fault(plan).since(Instant::ZERO).min(MAX_BACKOFF);
+    }
     // A wrong wall clock can extend a lease by the size of its error.
     wait + plan.clock_error
 }

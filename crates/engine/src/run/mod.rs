@@ -131,7 +131,7 @@ impl Run {
     /// Returns the headline and the key events as one paragraph, the drawing's text alternative.
     pub fn description(&self) -> String {
         let report = &self.report;
-        let mut text = format!("{}: {}", report.verdict.title(), report.headline);
+        let mut text = format!("{}: {}", report.title(), report.headline);
         for record in &report.key_records {
             let event = Event::new(&self.plan.run_info, &report.history, record, 1);
             text += &format!(" At {}: {}.", event.time, event.text);

@@ -5,9 +5,11 @@ pub mod describe;
 mod hash;
 pub mod history;
 mod listing;
+mod work;
 
 pub(crate) use aliases::{Alias, Aliases};
 pub use listing::listing;
+pub(crate) use work::{PieceId, Work};
 
 use std::collections::BTreeMap;
 
@@ -67,6 +69,8 @@ pub struct RunInfo {
     pub service: Option<&'static str>,
     /// Whether the lock service deliberately lets a lease last for twice its TTL.
     pub doubles_ttl: bool,
+    /// Whether the lock is a queue's job, which its release marks as done.
+    pub(crate) release_completes_job: bool,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
     pub(crate) checks_membership: bool,
     /// Whether the `lock-key` check accepts a former holder until the next grant.
@@ -94,10 +98,32 @@ pub struct ProgramInfo {
     pub(crate) last_start: Instant,
     /// Whether a lost lease can start the program over.
     pub(crate) restarts_on_loss: bool,
+    /// Whether the program has a `release` step.
+    pub(crate) releases: bool,
     /// The time at which the program would end if it never had to wait.
     pub(crate) earliest_end: Instant,
     /// The library's name for the setting that limits a wait for the lock, if only one does.
     pub(crate) wait_limit_name: Option<&'static str>,
+}
+
+impl ProgramInfo {
+    /// Returns the last step from which the program can still get to `write`. A later write with
+    /// `else: again` can jump back to before it.
+    pub(crate) fn last_chance(&self, write: &WriteInfo) -> StepId {
+        let returns = |it: &&WriteInfo| it.retry_from.is_some_and(|to| to <= write.step);
+        self.writes.iter().rfind(returns).map_or(write.step, |jump| jump.step.max(write.step))
+    }
+}
+
+/// The start of one round of a scheduled job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Tick {
+    /// The number of the round, from 1. It is the same for every client.
+    pub(crate) round: u32,
+    /// The earliest time at which the round can be due.
+    pub(crate) at: Instant,
+    /// Whether the client leaves the round to another one that has the lock.
+    pub(crate) is_shared: bool,
 }
 
 /// The metadata of a write in a client's program.
@@ -111,6 +137,8 @@ pub struct WriteInfo {
     pub(crate) round: u16,
     /// The innermost round of a repeat that contains the write.
     pub(crate) enclosing_round: Option<Round>,
+    /// The tick of the outermost scheduled job that contains the write.
+    pub(crate) tick: Option<Tick>,
     /// The index in the unrolled program.
     pub(crate) step: StepId,
     /// The step to which a rejection of the write returns, if it has `else: again`.

@@ -147,16 +147,6 @@ impl FindingId {
     }
 }
 
-impl Verdict {
-    /// Returns the display name.
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Harmless => "Harmless",
-            Self::Harmful => "Harmful",
-        }
-    }
-}
-
 impl Rating {
     /// Returns the display name.
     pub const fn title(self) -> &'static str {

@@ -5,12 +5,13 @@
 use std::collections::BTreeSet;
 
 use leaseline_analysis::cause::fault_impact;
+use leaseline_engine::report::Finding;
 use leaseline_engine::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
-use leaseline_engine::report::{Finding, MissingWrites};
 use leaseline_engine::scenario::print;
 use leaseline_engine::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
-use leaseline_engine::trace::WriteStep;
-use leaseline_engine::{Cause, Document, Run, Scenario, Severity, Verdict};
+use leaseline_engine::trace::history::PauseSpan;
+use leaseline_engine::trace::{PauseInfo, WriteStep};
+use leaseline_engine::{Cause, Document, Report, Run, Scenario, Severity, Verdict};
 use serde_json::Value;
 
 use super::records::{Entry, entry, life_of, notes, sent_name};
@@ -57,10 +58,13 @@ pub fn check_blame(scenario: &Scenario, run: &Run) -> Result<(), String> {
     }
     let scenario = &Scenario { until: Some(run.plan.until()), ..scenario.clone() };
     let does_harm = |rerun: Option<Run>| Some(rerun?.report.verdict == Verdict::Harmful);
-    for path in fault_paths(scenario).iter().filter(|path| is_ordinary(scenario, path)) {
-        let is_cause = does_harm(rerun_without(scenario, &[path])) == Some(false)
-            && does_harm(rerun_with_only(scenario, path)) == Some(true);
-        let is_listed = run.report.causes.iter().any(|cause| cause.path == *path);
+    let all = fault_paths(scenario);
+    for path in all.iter().filter(|path| is_ordinary(scenario, path)) {
+        let joined = joined_with(run, path);
+        let (own, others): (Vec<_>, Vec<_>) = all.iter().partition(|it| joined.contains(*it));
+        let is_cause = does_harm(rerun_without(scenario, &own)) == Some(false)
+            && does_harm(rerun_without(scenario, &others)) == Some(true);
+        let is_listed = run.report.causes.iter().any(|cause| joined.contains(&cause.path));
         let is_untested = run.report.has_untested_causes && !is_listed;
         if is_listed != is_cause && !is_untested {
             return Err(format!("{path} is a cause: {is_cause}, in {}", print(scenario)));
@@ -131,9 +135,34 @@ fn rerun_without(scenario: &Scenario, paths: &[&String]) -> Option<Run> {
     Document::from_value(file).ok()?.scenario.run().ok()
 }
 
-fn rerun_with_only(scenario: &Scenario, path: &str) -> Option<Run> {
-    let faults = fault_paths(scenario);
-    rerun_without(scenario, &Vec::from_iter(faults.iter().filter(|other| *other != path)))
+/// Returns `path`, with the plain pauses that keep the same threads stopped without a break.
+fn joined_with(run: &Run, path: &str) -> BTreeSet<String> {
+    let run_info = &run.plan.run_info;
+    let info = |span: &PauseSpan| &run_info.pauses[usize::from(span.pause)];
+    let path_of = |span: &PauseSpan| {
+        let PauseInfo { process, index, .. } = info(span);
+        let nodes = if run_info.group.is_some() { "group.replicas" } else { "service.nodes" };
+        match process.index().checked_sub(run_info.client_count) {
+            Some(node) => format!("{nodes}[{node}].pauses[{index}]"),
+            None => format!("clients[{}].pauses[{index}]", process.index()),
+        }
+    };
+    let is_plain = |it: &PauseInfo| it.label.is_none() && it.slices.is_none() && !it.stops_clock;
+    let spans = Vec::from_iter(run.report.history.pauses.iter().filter(|it| is_plain(info(it))));
+    let touch = |one: &PauseSpan, other: &PauseSpan| {
+        info(one).process == info(other).process
+            && info(one).scope == info(other).scope
+            && one.range.from.max(other.range.from) <= one.ends_at.min(other.ends_at)
+    };
+
+    let mut joined = BTreeSet::from([path.to_owned()]);
+    while let Some(next) = spans.iter().find(|span| {
+        !joined.contains(&path_of(span))
+            && spans.iter().any(|it| joined.contains(&path_of(it)) && touch(it, span))
+    }) {
+        joined.insert(path_of(next));
+    }
+    joined
 }
 
 /// Returns the earlier reads of the same resource by the client that made `write`.
@@ -196,7 +225,7 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
         Consequence::Write { write, actual, otherwise } => {
             actual != otherwise && status(run, write) == actual && status(rerun, write) == otherwise
         }
-        Consequence::Hindrance(id) => has_finding(&run.report, id) && rerun.report.is_clean(),
+        Consequence::Hindrance(id) => has_finding(&run.report, id) && !rerun.report.is_held_up(),
         Consequence::Repeat { write, is_caused: true } => {
             landings(run, write) > landings(rerun, write)
         }
@@ -209,7 +238,7 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
         Consequence::Timing { write, by, is_later: false } => {
             arrival(run, write)? + by == arrival(rerun, write)?
         }
-        Consequence::PreventedHindrance => run.report.is_clean() && rerun.report.is_held_up(),
+        Consequence::PreventedHindrance => !run.report.is_held_up() && rerun.report.is_held_up(),
         Consequence::CausedOverlap => {
             !run.report.overlaps.is_empty() && rerun.report.overlaps.is_empty()
         }
@@ -226,23 +255,18 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
 fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
     match cause.proof.as_ref()? {
         Proof::Fault => {
-            // Some finding or missing write must be gone without the fault.
-            let rerun = rerun_without(scenario, &[&cause.path])?.report;
-            let stays = |writes: &MissingWrites| {
-                rerun.missing_writes.iter().any(|other| {
-                    other.client == writes.client
-                        && other.numbers == writes.numbers
-                        && other.fate == writes.fate
-                        && other.stop == writes.stop
-                })
+            // Without the fault, some finding must be gone, or some write must fare differently.
+            let joined = joined_with(run, &cause.path);
+            let rerun = rerun_without(scenario, &Vec::from_iter(&joined))?.report;
+            let fates = |report: &Report| {
+                let rows = report.table.rows.iter().map(|row| (row.request, row.status));
+                let stops = report.missing_writes.iter().map(|writes| writes.stop);
+                (Vec::from_iter(rows), Vec::from_iter(stops))
             };
             let recurs = |finding: &Finding| {
                 rerun.findings.iter().any(|it| it.id == finding.id && it.clients == finding.clients)
             };
-            Some(
-                !run.report.findings.iter().all(recurs)
-                    || !run.report.missing_writes.iter().all(stays),
-            )
+            Some(!run.report.findings.iter().all(recurs) || fates(&run.report) != fates(&rerun))
         }
         // The tests of waits check the state itself. Here, the fault only has to have happened.
         Proof::Recorded => {

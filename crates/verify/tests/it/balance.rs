@@ -207,10 +207,7 @@ fn a_design_whose_writes_are_all_rejected_is_blocked() {
 fn a_run_that_ends_before_a_write_is_not_fine() {
     let mut scenario = gallery_variant("two-deposits", "pause before the check");
     scenario.clients[0].pauses[0].duration = Duration::from_seconds(17);
-    assert_eq!(
-        RunOutcome::of(&scenario.run().unwrap(), None).unwrap().class,
-        OutcomeClass::Unfinished
-    );
+    assert_eq!(RunOutcome::of(&scenario.run().unwrap(), None).unwrap().class, OutcomeClass::CutOff);
 }
 
 #[test]
@@ -238,11 +235,15 @@ fn the_strip_does_not_show_a_redone_write_as_a_failure() {
 }
 
 #[test]
-fn the_headline_counts_a_rejection_that_was_redone_along_with_others() {
+fn a_rejection_that_was_redone_does_not_hide_one_that_was_not() {
     let mut file = json!(example("rejected-then-redone"));
     assert!(run(&file).report.headline.to_string().ends_with("A tried again and succeeded."));
     file["clients"][1]["pauses"] = json!([{ "at": "12s", "for": "11s" }]);
-    assert_eq!(run(&file).report.headline.outcome, "Storage rejected 2 of 3 writes.");
+    let headline = run(&file).report.headline.to_string();
+    assert!(
+        headline.starts_with("1 of 2 deposits landed. Storage rejected B's late write. Token"),
+        "{headline}"
+    );
 }
 
 #[test]
@@ -250,8 +251,8 @@ fn a_harmless_late_write_does_not_hide_a_deposit_that_never_landed() {
     let mut file = json!(example("rejected-then-redone"));
     file["clients"][0]["pauses"] = json!([{ "at": "2s", "until": "8.5s" }]);
     file["faults"] = json!([{ "drop": { "message": "B.write#1" } }]);
-    let outcome = run(&file).report.headline.outcome;
-    assert!(outcome.starts_with("B's"), "{outcome}");
+    let headline = run(&file).report.headline.to_string();
+    assert!(headline.starts_with("1 of 2 deposits landed. B's"), "{headline}");
 }
 
 #[test]

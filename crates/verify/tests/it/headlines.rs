@@ -219,7 +219,7 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
         let text = plain(&report.headline.to_string());
         assert!(report.is_held_up(), "{check}: {text}");
         assert!(report.headline.outcome.contains("late write"), "{text}");
-        assert!(text.contains(". No client could work for "), "{text}");
+        assert!(text.contains(" client could work for "), "{text}");
     }
 }
 

@@ -218,6 +218,7 @@ fn the_facts_of_a_report_come_before_their_wording() {
         "facts",
         "raft",
         "missing",
+        "tally",
         "table",
         "wait",
         "hindrance",

@@ -58,6 +58,7 @@ mod systems;
 mod textbook;
 mod verdicts;
 mod waits;
+mod work;
 mod writes;
 
 use leaseline_verify::files;

@@ -31,12 +31,7 @@ fn runs_that_users_made_are_told_in_full() {
 
             let title =
                 format!("{} {variant}", name.trim_start_matches(DIRECTORY).trim_start_matches('/'));
-            text += &format!(
-                "{}\n{}: {}\n",
-                title.trim(),
-                run.report.verdict.title(),
-                run.report.headline
-            );
+            text += &format!("{}\n{}: {}\n", title.trim(), run.report.title(), run.report.headline);
             for event in run.story() {
                 text += &format!("  {}  {}\n", event.time, event.text);
             }
@@ -101,15 +96,12 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
         explain(&parse(&file))
     };
     let replaced = crash("A", "2s");
-    assert!(replaced.report.is_clean());
-    assert_eq!(
-        headline(&replaced),
-        "A crashed and never made its deposit. B took over 8.5 s later."
-    );
+    assert!(!replaced.report.is_held_up());
+    assert_eq!(headline(&replaced), "1 of 2 deposits landed. A crashed. B took over 8.5 s later.");
 
     let last = crash("B", "6s");
     assert!(has_finding(&last.report, FindingId::WorkStopped));
-    assert_eq!(headline(&last), "B crashed and never made its deposit.");
+    assert_eq!(headline(&last), "1 of 2 deposits landed. B crashed.");
     assert!(crash("B", "15s").report.is_clean(), "its work was done");
 }
 
@@ -128,7 +120,7 @@ fn pauses_that_do_harm_only_together_are_not_blamed() {
 fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
     let mut file = with_pause(bank(), 0, "2s", "13s");
     file["faults"] = json!([{ "at": "12.5s", "crash": { "process": "B" } }]);
-    assert_eq!(headline(&explain(&parse(&file))), "B crashed and never made its deposit.");
+    assert_eq!(headline(&explain(&parse(&file))), "1 of 2 deposits landed. B crashed.");
 }
 
 #[test]
@@ -215,7 +207,7 @@ fn no_write_is_given_up_because_the_run_is_shown_only_in_part() {
         let mut plan = run.plan.clone();
         plan.kernel.until = now;
         for report in [run.so_far(now).report, plan.run().report] {
-            assert!(report.missing_writes.iter().all(|it| !it.is_failure()), "{now}");
+            assert!(report.missing_writes.iter().all(|it| !report.tally.lacks(it)), "{now}");
         }
     }
 }

@@ -23,7 +23,7 @@ use leaseline_engine::model::resource::{Check, ResourceKind};
 use leaseline_engine::report::{Overlap, Wait, WaitPart, WaitState};
 use leaseline_engine::run::Plan;
 use leaseline_engine::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
-use leaseline_engine::sim::protocol::{Decision, MessageName, Note, Outcome};
+use leaseline_engine::sim::protocol::{Decision, GrantEnd, MessageName, Note, Outcome};
 use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 use leaseline_engine::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 use leaseline_engine::verdict::{Metrics, Verdict};
@@ -33,7 +33,7 @@ use leaseline_engine::verdict::{Metrics, Verdict};
 pub(crate) struct Reference {
     pub(crate) metrics: Metrics,
     pub(crate) verdict: Verdict,
-    pub(crate) progress: bool,
+    pub(crate) is_held_up: bool,
     pub(crate) is_half_done: bool,
     /// The records of stale operations.
     pub(crate) stale: BTreeSet<RecordId>,
@@ -136,7 +136,7 @@ impl Checker<'_> {
         Reference {
             metrics,
             verdict: self.verdict(&metrics),
-            progress: !self.is_held_up(&metrics, &waits),
+            is_held_up: self.is_held_up(&metrics, &waits),
             is_half_done: self.has_half_done_job(),
             stale: stale.chain(self.stale_cache_reads()).map(|record| record.number).collect(),
             late: late.map(|record| record.number).collect(),
@@ -244,7 +244,14 @@ impl Checker<'_> {
 impl<'a> Checker<'a> {
     /// Returns whether the operation's grant had ended when the resource decided it.
     fn is_late(&self, op: Operation<'_>) -> bool {
-        op.decision.grant.is_some_and(|grant| !self.is_current(grant, op.record.at))
+        let Some(grant) = op.decision.grant else { return false };
+        let mut rest_of_instant =
+            self.records[op.record.number.index()..].iter().take_while(|it| it.at == op.record.at);
+        // A lease does not include the instant of its expiry. Any other end comes in its turn.
+        let is_ended_afterward = rest_of_instant.any(|record| {
+            matches!(record.kind, RecordKind::Note { note: Note::GrantEnded { grant: ended, by }, .. } if ended == grant && by != GrantEnd::Expiry)
+        });
+        !self.is_current(grant, op.record.at) && !is_ended_afterward
     }
 
     /// Returns whether an accepted write replaces an update that it has not seen.

@@ -42,7 +42,7 @@ fn reported_designs_get_their_verdict_and_their_fix() {
         let scenario = load(&path).scenario;
         let run = scenario.explain().unwrap().report;
         let report = assess(&scenario, options(), Detail::Brief).unwrap();
-        lines.push(format!("{}: {}", scenario.title, run.verdict.title()));
+        lines.push(format!("{}: {}", scenario.title, run.title()));
         lines.push(format!("  {}", run.headline));
         lines.push(format!(
             "  {}: {}",
@@ -50,7 +50,7 @@ fn reported_designs_get_their_verdict_and_their_fix() {
             report.conclusion.sentence
         ));
         for fix in report.advice.iter().flat_map(|advice| advice.offered()) {
-            let verdict = fix.scenario.run().unwrap().report.verdict.title();
+            let verdict = fix.scenario.run().unwrap().report.title();
             lines.push(format!("  - {}\n    {} [{verdict}]", fix.title, fix.effect));
         }
     }

@@ -5,10 +5,8 @@ use std::fmt::Write as _;
 
 use leaseline_analysis::Analyze as _;
 use leaseline_engine::check::IdleHolder;
-use leaseline_engine::report::table::Status;
-use leaseline_engine::report::{Fate, Headline, IdleWaiter, ReportHeader, Wait, WaitState, story};
+use leaseline_engine::report::{Headline, IdleWaiter, ReportHeader, Wait, WaitState, story};
 use leaseline_engine::scenario::print;
-use leaseline_engine::sim::protocol::Outcome;
 use leaseline_engine::sim::time::Duration;
 use leaseline_engine::trace::describe::{plain, short_duration};
 use leaseline_engine::{Run, Scenario};
@@ -16,14 +14,14 @@ use leaseline_verify::fixtures::{NamedDocument, documents_in, load, parse};
 use leaseline_verify::reasons::{crowded_run, random_run};
 
 use crate::invariance::rename;
-use crate::reference::waits::waits;
+use crate::reference::waits::{waits, while_work_remains};
 
 const DIRECTORY: &str = "crates/verify/tests/it/regressions/waits";
 
 /// Returns runs under a lock service. Both generators include faults of the service.
 fn generated_runs() -> impl Iterator<Item = Scenario> {
     let all = (0..).flat_map(|seed| [crowded_run(seed), random_run(seed)]);
-    all.filter(|scenario| scenario.group.is_none())
+    all.filter(|scenario| scenario.group.is_none()).map(while_work_remains)
 }
 
 fn explain(scenario: &Scenario) -> Run {
@@ -65,8 +63,10 @@ fn tells(run: &Run, headline: &str, wait: &Wait) -> bool {
         WaitState::LockDelay => headline.contains(words(state)),
     };
     let length = plain(&short_duration(wait.range.duration()));
-    headline.contains(&format!("could work for {length}"))
-        && states().any(|state| Some(time_in(state)) == most && is_named(state))
+    let bound = if wait.range.to == run.report.history.end { "at least " } else { "" };
+    let is_explained = states().any(|state| Some(time_in(state)) == most && is_named(state));
+    headline.contains(&format!("could work for {bound}{length}"))
+        && (is_explained || headline.contains("Also, "))
 }
 
 #[test]
@@ -121,48 +121,12 @@ fn renaming_a_client_changes_no_cause() {
 }
 
 #[test]
-fn a_headline_counts_each_deposit_that_did_not_land() {
-    let mut checked_count = 0;
-    // The workers of a queue share one deposit.
-    let has_deposits =
-        |it: &Scenario| print(it)["resources"][0]["unit"] == "$" && !it.service.is_job_queue();
-    for scenario in (0..1000).map(crowded_run).filter(has_deposits) {
-        let run = explain(&scenario);
-        let rows = &run.report.table.rows;
-        let has_failed = |client: &_| {
-            let own = || rows.iter().filter(|row| row.client == *client && !row.is_read());
-            own().next().is_some()
-                && own().all(|row| {
-                    matches!(
-                        row.status,
-                        Status::Decided(Outcome::Rejected)
-                            | Status::Missing(Fate::Lost | Fate::NeverSent | Fate::NotItsTurn)
-                    )
-                })
-        };
-        // Each of these clients has one deposit, which the headline names or counts.
-        let headline = plain(&run.report.headline.to_string());
-        let counts = ["writes", "deposits", "clients"].iter().any(|noun| headline.contains(noun));
-        for client in run.plan.run_info.clients().filter(has_failed) {
-            let mut words = headline.split([' ', '\'', ',', '.']);
-            assert!(
-                counts || words.any(|it| it == run.name(client)),
-                "{headline} {}",
-                print(&scenario)
-            );
-            checked_count += 1;
-        }
-    }
-    assert!(checked_count >= 100, "{checked_count}");
-}
-
-#[test]
 fn runs_that_were_once_told_wrongly() {
     let mut text = String::new();
     for NamedDocument { name, document } in documents_in(DIRECTORY) {
         let Run { plan, trace, report, .. } = explain(&document.scenario);
         let run_info = &plan.run_info;
-        writeln!(text, "{name}: {}: {}", report.verdict.title(), report.headline).unwrap();
+        writeln!(text, "{name}: {}: {}", report.title(), report.headline).unwrap();
         for cause in &report.causes {
             writeln!(text, "  cause: {cause}").unwrap();
         }

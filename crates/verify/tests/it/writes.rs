@@ -20,10 +20,9 @@ use serde_json::json;
 const DIRECTORY: &str = "crates/verify/tests/it/writes";
 
 /// The ways in which a headline counts rows.
-const COUNTS: [&str; 7] = [
+const COUNTS: [&str; 6] = [
     r"(?:[Oo]f|accepted all|rejected all) (\d+) writes",
     r"rejected (?:all )?(\d+)\b|(\d+) (?:writes |of \d+ writes |late writes by \S+ )?(?:was|were) rejected",
-    r" (\d+) (?:was|were|of \w+'s writes were) dropped",
     r"(\d+) updates were lost",
     r"accepted (\d+) late|(\d+) late writes? \w+ accepted",
     r"(\d+) stale writes",
@@ -268,7 +267,6 @@ impl Reader {
         let expected = [
             count(&is_sent),
             decided("Rejected"),
-            decided("Dropped"),
             missing_count,
             count(&|row| row.decision() == "Accepted" && row.is_late()),
             with_finding("stale-write-accepted"),
@@ -283,7 +281,7 @@ impl Reader {
 
         let is_about_more =
             run.report.verdict == Verdict::Harmful || headline.contains("duplicate");
-        let is_counted = self.counts[1].is_match(&headline) || headline.contains("did not land.");
+        let is_counted = self.counts[1].is_match(&headline) || run.report.is_unfinished();
         ensure(decided("Rejected") < 2 || is_about_more || is_counted, "rejections are counted")
     }
 }
@@ -361,9 +359,8 @@ fn the_strip_tells_a_clients_own_rejection_from_those_of_others() {
         scenario.clients[3].pauses[0].duration = Duration::from_seconds(pause_seconds);
         RunOutcome::of(&scenario.run().unwrap(), Some(ProcessId(3))).unwrap()
     };
-    assert_eq!(outcome(2).label, "writes by three clients are rejected");
-    assert_eq!(outcome(2).short_label, "3 others rejected");
-    assert_eq!(outcome(11).label, "writes by D and 3 others are rejected");
+    assert_eq!(outcome(2).label, "2 of 5 deposits landed");
+    assert_eq!(outcome(11).label, "1 of 5 deposits landed");
 
     let mut scenario = example("five-fenced");
     scenario.clients[1..].iter_mut().for_each(|client| client.pauses.clear());

@@ -154,7 +154,7 @@ impl<'a> Bar<'a> {
                 }
                 OutcomeClass::Late => texts!["{label}", "{short_label}", "no harm"],
                 OutcomeClass::NoProgress => texts!["{label}", "{short_label}", "no progress"],
-                OutcomeClass::Unfinished => texts!["{label}", "{short_label}"],
+                OutcomeClass::CutOff => texts!["{label}", "{short_label}"],
                 OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "{short_label}"],
             },
         };
@@ -220,7 +220,7 @@ impl Look {
             OutcomeClass::Stopped => Self { class: "stopped", text_class: "inverse", inset: px(1) },
             OutcomeClass::Late => Self { class: "late-write", ..light },
             OutcomeClass::NoProgress => Self { class: "stalled", ..light },
-            OutcomeClass::Unfinished => Self { class: "unfinished", ..light },
+            OutcomeClass::CutOff => Self { class: "unfinished", ..light },
             OutcomeClass::Fine => light,
         }
     }

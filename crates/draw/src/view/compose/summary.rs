@@ -208,7 +208,7 @@ impl Resource<'_> {
         }
 
         let detail = match self.omissions().rejections().len() {
-            0 if let Some(missing) = self.omissions().describe_missing() => format!("; {missing}"),
+            0 if let Some(missing) = self.omissions().describe() => format!("; {missing}"),
             0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
             rejected => format!(", {rejected} rejected"),
         };

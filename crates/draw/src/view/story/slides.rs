@@ -54,7 +54,7 @@ pub(crate) fn slides(
     let mut drafts: Vec<_> = beats
         .map(|beat| Draft::new(run, lay_out(beat.stop), Some(beat.at), beat.caption.clone()))
         .collect();
-    let outcome = format!("{}: {}", run.report.verdict.title(), run.report.headline);
+    let outcome = format!("{}: {}", run.report.title(), run.report.headline);
     drafts.push(Draft::new(run, complete, None, outcome));
 
     // Every slide gets room for the longest text.

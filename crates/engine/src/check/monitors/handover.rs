@@ -3,6 +3,7 @@
 //! A *lock-delay* is a period after a grant ends in which the lock service grants the lock to
 //! nobody. A *thundering herd* is a group of clients that are all woken for one free lock.
 
+use crate::check::monitors::Waits;
 use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
@@ -16,7 +17,7 @@ const MIN_HERD_SIZE: u32 = 3;
 pub(crate) struct Handover {
     /// The current grant, if it has an expiry.
     lease: Option<Lease>,
-    /// The current lock-delay and the clients that waited during it.
+    /// The current lock-delay.
     delay: Option<RawFinding>,
     /// The clients notified at the most recent instant.
     herd: Option<RawFinding>,
@@ -43,39 +44,32 @@ impl Handover {
         });
     }
 
-    /// Ends the grant. Reports it if it overran by more than half a TTL and clients are waiting.
+    /// Ends the grant. Reports it if it overran by more than half a TTL.
     pub(crate) fn on_grant_ended(
         &mut self,
         at: Instant,
         record: Option<RecordId>,
-        waiting: ClientSet,
         findings: &mut Vec<RawFinding>,
     ) {
         let Some(Lease { grant, validity, renewal_record }) = self.lease.take() else { return };
         let overrun = at.since(validity.to);
-        if overrun.times(2) > validity.duration() && !waiting.is_empty() {
+        if overrun.times(2) > validity.duration() {
             findings.push(RawFinding {
                 duration: Some(overrun),
                 grant: Some(grant),
                 evidence: Evidence { earlier: Some(renewal_record), offending: record },
-                ..RawFinding::new(FindingId::ExpiredLate, validity.to, waiting)
+                ..RawFinding::new(FindingId::ExpiredLate, validity.to, ClientSet::EMPTY)
             });
         }
     }
 
     /// Starts a lock-delay.
-    pub(crate) fn start_delay(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
+    pub(crate) fn start_delay(&mut self, record: &Record, until: Instant) {
         self.delay = Some(RawFinding {
             duration: Some(until.since(record.at)),
             evidence: Evidence { earlier: Some(record.number), offending: None },
-            ..RawFinding::new(FindingId::LockDelay, record.at, waiting)
+            ..RawFinding::new(FindingId::LockDelay, record.at, ClientSet::EMPTY)
         });
-    }
-
-    pub(crate) fn on_wait_started(&mut self, record: &Record) {
-        if let Some(delay) = self.delay.as_mut().filter(|delay| delay.range().contains(record.at)) {
-            delay.clients.insert(record.process);
-        }
     }
 
     /// Records that a client was notified of a free lock.
@@ -106,20 +100,24 @@ impl Handover {
 
     /// Ends the lock-delay, either at the next grant or at the end of the run.
     pub(crate) fn close_delay(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
-        if let Some(mut delay) = self.delay.take().filter(|delay| !delay.clients.is_empty()) {
+        if let Some(mut delay) = self.delay.take() {
             delay.duration = delay.duration.map(|duration| duration.min(at.since(delay.at)));
             findings.push(delay);
         }
     }
 
-    pub(crate) fn finish(
-        &mut self,
-        end: Instant,
-        waiting: ClientSet,
-        findings: &mut Vec<RawFinding>,
-    ) {
-        self.on_grant_ended(end, None, waiting, findings);
+    /// Ends the run. A late expiry or a lock-delay counts only for as long as it is one of `waits`.
+    pub(crate) fn finish(&mut self, end: Instant, waits: &Waits, findings: &mut Vec<RawFinding>) {
+        self.on_grant_ended(end, None, findings);
         self.close_delay(end, findings);
         self.close_herd(findings);
+        findings.retain_mut(|finding| match finding.id {
+            FindingId::ExpiredLate | FindingId::LockDelay => {
+                let Some(narrowed) = waits.narrow(finding) else { return false };
+                *finding = narrowed;
+                true
+            }
+            _ => true,
+        });
     }
 }

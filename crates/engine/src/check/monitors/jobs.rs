@@ -6,12 +6,12 @@
 
 use crate::check::monitors::{ClientSet, Evidence, RawFinding};
 use crate::sim::copy::clone_in_place;
-use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, StepId, ValueId};
+use crate::sim::id::{ProcessId, RecordId, StepId};
 use crate::sim::protocol::{
     Decision, ExitCause, MessageName, Note, Outcome, Payload, RequestKind, SkipCause,
 };
 use crate::sim::time::Instant;
-use crate::trace::{DepositId, Job, Record, RecordKind, RunInfo, WriteInfo, WriteStep};
+use crate::trace::{Job, Record, RecordKind, RunInfo, Work, WriteStep};
 use crate::verdict::FindingId;
 
 #[derive(Debug, Default)]
@@ -50,16 +50,6 @@ struct Write {
     settled_at: Instant,
 }
 
-/// What a write does. Writes that do the same work at one resource stand in for each other.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Work {
-    Effect(ValueId),
-    /// A value under an idempotency key that the resource checks.
-    Keyed(KeyId, ValueId),
-    Deposit(DepositId),
-    Unique(WriteStep),
-}
-
 #[derive(Clone, Copy, Debug, Default)]
 struct Worker {
     last_start: Instant,
@@ -77,23 +67,6 @@ struct Worker {
 struct Event {
     at: Instant,
     record: RecordId,
-}
-
-impl Work {
-    fn of(run_info: &RunInfo, step: WriteStep, write: &WriteInfo) -> Self {
-        // A Raft group's own register is not among the resources.
-        let Some(index) = run_info.resources().position(|it| it == write.resource) else {
-            return Self::Unique(step);
-        };
-        let value = run_info.aliases.canonical(ResourceId(index as u8), write.value);
-        let key = write.key.filter(|_| run_info.checks_keys(write.resource));
-        match (key, run_info.additions.get(&step)) {
-            _ if run_info.has_effects(write.resource) => Self::Effect(value),
-            (Some(key), _) => Self::Keyed(key, value),
-            (None, Some(addition)) => Self::Deposit(addition.deposit),
-            (None, None) => Self::Unique(step),
-        }
-    }
 }
 
 impl Write {
@@ -153,15 +126,12 @@ impl Jobs {
             });
             for write in &program.writes {
                 let step = WriteStep { client, n: write.n };
-                // A later write with `else: again` can jump back to before this one.
-                let returns = |it: &&WriteInfo| it.retry_from.is_some_and(|to| to <= write.step);
-                let last_jump = program.writes.iter().rfind(returns).unwrap_or(write);
                 self.writes.push(Write {
                     step,
                     job: None,
                     resource: write.resource,
                     work: Work::of(run_info, step, write),
-                    last_chance: write.step.max(last_jump.step),
+                    last_chance: program.last_chance(write),
                     applied: None,
                     is_unneeded: false,
                     is_declined: false,

@@ -76,9 +76,9 @@ impl LockMonitor {
 
     pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
         self.beliefs.finish(end, &self.grants, findings);
-        self.handover.finish(end, self.waits.waiting, findings);
         self.succession.finish(end, self.waits.waiting, findings);
         self.waits.finish(end, self.ttl, findings);
+        self.handover.finish(end, &self.waits, findings);
     }
 
     /// Handles a note. `until` is the time that the note refers to, such as an expiry.
@@ -92,7 +92,6 @@ impl LockMonitor {
     ) {
         let at = record.at;
         let record_id = record.number;
-        let waiting = self.waits.waiting;
         // Without a TTL, no expiry can be late.
         let expiry = self.ttl.and(until);
         let finding = |id, client, grant, earlier| RawFinding {
@@ -102,7 +101,6 @@ impl LockMonitor {
         };
 
         match *note {
-            Note::WaitStarted => self.handover.on_wait_started(record),
             Note::BeliefStarted { grant, .. } => {
                 self.beliefs.on_belief_started(record, grant, &self.grants)
             }
@@ -118,9 +116,9 @@ impl LockMonitor {
                 self.handover.set_expiry(record, grant, expiry);
             }
             Note::Renewed { grant } => self.handover.set_expiry(record, grant, expiry),
-            Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at), waiting),
+            Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at)),
             Note::GrantEnded { grant, .. } => {
-                self.handover.on_grant_ended(at, Some(record_id), waiting, findings);
+                self.handover.on_grant_ended(at, Some(record_id), findings);
                 self.grants.end(grant, record_id);
                 self.on_grant_changed(grant, record);
             }

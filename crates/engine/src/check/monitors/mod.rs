@@ -191,9 +191,9 @@ impl Monitors {
         if self.harms().next().is_some() { Verdict::Harmful } else { Verdict::Harmless }
     }
 
-    /// Returns whether no finding has [`Severity::Hindrance`].
-    pub fn has_progress(&self) -> bool {
-        self.findings.iter().all(|finding| finding.id.severity() != Severity::Hindrance)
+    /// Returns whether some finding has [`Severity::Hindrance`].
+    pub fn has_hindrance(&self) -> bool {
+        self.findings.iter().any(|finding| finding.id.severity() == Severity::Hindrance)
     }
 
     /// Returns the findings with [`Severity::Harm`].
@@ -277,6 +277,7 @@ impl Observer<Payload, Note> for Monitors {
             | Payload::LockAvailable
             | Payload::StillHeld { .. }
             | Payload::Release { .. }
+            | Payload::Released { .. }
             | Payload::ReleaseRecord { .. }
             | Payload::Withdraw { .. }
             | Payload::Rollback { .. }

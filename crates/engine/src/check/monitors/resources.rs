@@ -16,7 +16,7 @@ use crate::check::{ClientSet, Evidence, RawFinding};
 use crate::model::resource::ResourceKind;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
-use crate::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
+use crate::sim::protocol::{Decision, GrantEnd, MessageName, Note, Outcome, Payload, RequestKind};
 use crate::sim::time::Instant;
 use crate::trace::{Record, RecordKind, RunInfo};
 use crate::verdict::FindingId;
@@ -188,7 +188,11 @@ impl Resources {
         coordinator: &CoordinatorMonitor,
         findings: &mut Vec<RawFinding>,
     ) {
-        if self.pending.first().is_some_and(|pending| pending.at < record.at) {
+        // A release follows the decisions before it, but a lease is over for the whole instant of
+        // its expiry.
+        let ends_grant_early = || matches!(record.kind, RecordKind::Note { note: Note::GrantEnded { by, .. }, .. } if by != GrantEnd::Expiry);
+        if self.pending.first().is_some_and(|pending| pending.at < record.at || ends_grant_early())
+        {
             self.flush(coordinator, findings);
         }
 
@@ -428,7 +432,7 @@ impl Resources {
         self.first_rejection.filter(|_| self.has_write_steps && is_untouched)
     }
 
-    /// Classifies the pending decisions using the coordinator's state at the end of their instant.
+    /// Classifies the pending decisions using the coordinator's current state.
     pub(super) fn flush(
         &mut self,
         coordinator: &CoordinatorMonitor,

@@ -35,7 +35,7 @@ fn nth(n: u16, write: Decision) -> Decision {
 /// Returns the sorted ids of all findings.
 /// Returns the verdict, and whether the run made progress.
 fn outcome(monitors: &super::Monitors) -> (Verdict, bool) {
-    (monitors.verdict(), monitors.has_progress())
+    (monitors.verdict(), !monitors.has_hindrance())
 }
 
 fn ids(builder: &TraceBuilder) -> Vec<&'static str> {
@@ -579,7 +579,7 @@ fn holder_paused_longer_than_a_ttl_is_stuck() {
         builder.start_pause(20, A, WORKER_PAUSE, 140);
         builder.resume(140, A, WORKER_PAUSE);
     });
-    assert_eq!(ids(&builder), ["unavailable", "stuck-holder"]);
+    assert_eq!(ids(&builder), ["unavailable", "stuck-holder", "expired-late"]);
 
     let short = with_waiter(|builder| {
         builder.start_pause(20, A, WORKER_PAUSE, 140);
@@ -597,12 +597,12 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
     let crashed = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
     });
-    assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock", "work-stopped"]);
+    assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock", "work-stopped", "expired-late"]);
 
     let exited = with_waiter(|builder| {
         builder.note(20, A, Note::Exited { reason: ExitCause::Step });
     });
-    assert_eq!(ids(&exited), ["unavailable", "orphaned-lock"]);
+    assert_eq!(ids(&exited), ["unavailable", "orphaned-lock", "expired-late"]);
 
     let restarted = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
@@ -663,7 +663,7 @@ fn unaware_holder_blocks_other_clients() {
     let gave_up = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
     });
-    assert_eq!(ids(&gave_up), ["unavailable", "unaware-holder"]);
+    assert_eq!(ids(&gave_up), ["unavailable", "unaware-holder", "expired-late"]);
 
     let aware = with_waiter(|builder| {
         builder.end_belief(20, A, 1);

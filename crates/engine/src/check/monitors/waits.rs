@@ -6,7 +6,7 @@
 use crate::check::monitors::interval::{Cursor, Interval};
 use crate::check::{ClientSet, RawFinding};
 use crate::sim::copy::clone_in_place;
-use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{BeliefEnd, ExitCause, MessageName, Note, Payload, RequestKind};
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -80,6 +80,8 @@ pub(crate) struct Waits {
     holding: ClientSet,
     /// The last time at which the lock was free or in use.
     last_used_at: Instant,
+    /// `None` unless the lock is a queue's job.
+    job: Option<QueuedJob>,
     cursor: Cursor,
     phases: Vec<Phase>,
 }
@@ -92,9 +94,18 @@ clone_in_place!(Waits {
     blocked,
     holding,
     last_used_at,
+    job,
     cursor,
     phases
 });
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum QueuedJob {
+    New,
+    Delivered(GrantId),
+    /// A worker that still asks for the job is not kept from any work.
+    Done,
+}
 
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
@@ -158,6 +169,7 @@ impl Waits {
         self.blocked = None;
         self.holding = ClientSet::EMPTY;
         self.last_used_at = Instant::ZERO;
+        self.job = run_info.release_completes_job.then_some(QueuedJob::New);
         self.cursor = Cursor::default();
         self.phases.clear();
     }
@@ -171,7 +183,14 @@ impl Waits {
                 client.leads_when_finished = false;
                 client.has_released = false;
             }
-            RecordKind::Note { note: Note::Granted { client, .. }, .. } => {
+            RecordKind::Sent { payload: Payload::Released { grant }, .. }
+                if self.job == Some(QueuedJob::Delivered(grant)) =>
+            {
+                self.advance(record.at, Some(record.number));
+                self.job = Some(QueuedJob::Done);
+            }
+            RecordKind::Note { note: Note::Granted { client, grant, .. }, .. } => {
+                self.job = self.job.and(Some(QueuedJob::Delivered(grant)));
                 let client = self.update(record, client);
                 client.has_released = false;
                 if !client.is_believing {
@@ -269,10 +288,6 @@ impl Waits {
                 };
                 self.update(record, id).terminate(how);
                 self.waiting.remove(id);
-                // A worker that finds the job done has not been kept from any work.
-                if reason == ExitCause::NoWork {
-                    self.discard_wait_until(record.at);
-                }
             }
             _ => {}
         }
@@ -315,7 +330,7 @@ impl Waits {
         let Some(elapsed) = self.cursor.advance(at, record) else { return };
         let blocked = self.blocked.map_or(ClientSet::EMPTY, |open| open.blocks);
         let wanting = self.waiting.union(self.denied).union(blocked);
-        if wanting.is_empty() {
+        if wanting.is_empty() || self.job == Some(QueuedJob::Done) {
             return;
         }
         let lock = match self.idle_holder() {
@@ -343,10 +358,23 @@ impl Waits {
         }
     }
 
-    fn discard_wait_until(&mut self, mut end: Instant) {
-        while let Some(last) = self.phases.pop_if(|last| last.interval.range.to == end) {
-            end = last.interval.range.from;
-        }
+    /// Narrows a finding to the longest wait within it, and to the clients in that wait. Returns
+    /// `None` if nobody waited.
+    pub(super) fn narrow(&self, finding: &RawFinding) -> Option<RawFinding> {
+        let limits = finding.range();
+        let first = self.phases.partition_point(|it| it.interval.range.to <= limits.from);
+        let end = self.phases.partition_point(|it| it.interval.range.from < limits.to);
+        let waits = self.phases.get(first..end)?.chunk_by(Phase::precedes).map(span);
+        let narrowed = waits.map(|Interval { range, clients, .. }| {
+            let at = range.from.max(limits.from);
+            RawFinding {
+                at,
+                duration: Some(range.to.min(limits.to).since(at)),
+                clients,
+                ..*finding
+            }
+        });
+        narrowed.max_by_key(|it| it.duration)
     }
 
     /// Returns the phases of each wait, in order.

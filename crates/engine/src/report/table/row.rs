@@ -303,12 +303,6 @@ impl Table {
 }
 
 impl Row {
-    /// Returns the write step that sent the request.
-    pub(crate) fn step(&self) -> Option<WriteStep> {
-        let request = self.request.filter(|_| !self.is_read())?;
-        Some(WriteStep { client: self.client, n: request.n })
-    }
-
     /// Creates the row of an accepted request, without any details.
     pub(super) const fn new(
         at: Instant,

@@ -42,6 +42,9 @@ impl Circumstance {
             Self::Repeated { by, after, .. } => {
                 format!("{} redid {}'s work", name(by), name(after))
             }
+            Self::AskedAfterRelease { by, after } => {
+                format!("{} had already released the lock when {} asked", name(after), name(by))
+            }
             Self::Rerun { client, after } => {
                 format!(
                     "{} {}, and ran its job again after the restart",
@@ -92,9 +95,6 @@ impl Circumstance {
             }
             Self::Takeover { successor, delay } => {
                 format!("{} took over {} later", name(successor), short_duration(delay))
-            }
-            Self::Abandoned { holder, by } => {
-                format!("{} {} without releasing the lock", name(holder), by.verb())
             }
             Self::GaveUp { client, signal } => {
                 Stop::GaveUpLease(signal).detail(run_info, client)?

@@ -16,11 +16,11 @@ impl Hindrance {
     pub(super) fn clause(self, run_info: &RunInfo) -> String {
         match self {
             Self::Wait(wait) => wait.length(run_info),
-            Self::NoLeader(duration) => {
-                format!("no leader could reach a majority for {}", short_duration(duration))
+            Self::NoLeader { duration, is_ongoing } => {
+                format!("no leader could reach a majority for {}", length(duration, is_ongoing))
             }
             Self::Overdue { holder, .. } => {
-                format!("{}'s lease outlived its TTL while others waited", run_info.name(holder))
+                format!("{}'s lease outlived its TTL", run_info.name(holder))
             }
             Self::StepDown(step_down) => step_down.clause(run_info),
             Self::Stopped { client, by } => {
@@ -47,7 +47,7 @@ impl Hindrance {
                     short_duration(duration)
                 ))
             }
-            Self::NoLeader(_) | Self::Stopped { .. } => None,
+            Self::NoLeader { .. } | Self::Stopped { .. } => None,
         }
     }
 
@@ -96,11 +96,11 @@ impl WaitReason {
     fn length(self, run_info: &RunInfo) -> String {
         let Some(duration) = self.duration else { return "the lock is stuck for good".to_owned() };
         if self.state == WaitState::LockDelay {
-            let delay = short_duration(self.lock_delay);
+            let delay = length(self.lock_delay, self.is_ongoing);
             return format!("clients waited out a lock delay of {delay}");
         }
 
-        let total = short_duration(duration);
+        let total = length(duration, self.is_ongoing);
         let mut parts = Vec::new();
         if self.lock_delay > Duration::ZERO {
             parts.push(format!("{} of lock delay", short_duration(self.lock_delay)));
@@ -108,7 +108,9 @@ impl WaitReason {
         if let Some(outage) = self.outage {
             let state = format!("{} was {}", describe::service(run_info), outage.adjective());
             match outage.duration.map(short_duration) {
-                Some(part) if part != total => parts.push(format!("{part} in which {state}")),
+                Some(part) if part != short_duration(duration) => {
+                    parts.push(format!("{part} in which {state}"))
+                }
                 _ => return format!("no client could work for {total}, while {state}"),
             }
         }
@@ -208,4 +210,9 @@ impl WaitReason {
             cause => format!("{name}'s lease had ended: {}", describe::grant_end(cause)),
         }
     }
+}
+
+/// Formats the length of something that may have outlasted the run.
+fn length(duration: Duration, is_ongoing: bool) -> String {
+    format!("{}{}", if is_ongoing { "at least " } else { "" }, short_duration(duration))
 }

@@ -2,10 +2,11 @@
 
 use crate::report::missing::Stop;
 use crate::report::outcome::{Omission, Outcome, Requests};
+use crate::report::tally::{Count, Unit};
 use crate::report::wording::stop::writes_were;
 use crate::sim::id::ProcessId;
 use crate::trace::history::History;
-use crate::trace::{Role, RunInfo, describe};
+use crate::trace::{Role, RunInfo, WriteStep, describe};
 
 impl Outcome {
     #[expect(clippy::too_many_lines, reason = "one arm for each outcome")]
@@ -73,15 +74,12 @@ impl Outcome {
                 "rejected",
                 if requests.are_late { "late " } else { "" },
             ),
-            Self::Failures { sent, rejected, lost } => failures(run_info, *sent, *rejected, *lost),
-            Self::Deduplicated { resource, clients } => match &clients[..] {
-                [only] => format!("{} skipped {}'s repeated write", name(resource), name(only)),
-                _ => format!(
-                    "{} skipped repeated writes by {}",
-                    name(resource),
-                    names(run_info, clients)
-                ),
-            },
+            Self::Rejections { sent, rejected } => rejections(run_info, *sent, *rejected),
+            Self::Deduplicated(writes) => Requests { are_duplicates: false, ..*writes }.decision(
+                run_info,
+                "skipped",
+                "repeated ",
+            ),
             Self::Reordered(Requests { count: 1, sender: Some(sender), .. }) => {
                 format!("{}'s older write landed after its newer one", name(sender))
             }
@@ -97,16 +95,8 @@ impl Outcome {
                             + " dropped on the way";
                     }
                 };
-                format!("{event} and {}", omission(run_info, writes, *has_written))
+                format!("{event} and {}", omission(writes, *has_written))
             }
-            Self::SeveralMissing { clients, have_written: false, .. } => {
-                format!("{} never wrote", names(run_info, clients))
-            }
-            Self::SeveralMissing { count, .. } => {
-                format!("{count} writes were dropped or never sent")
-            }
-            Self::SkippedRuns(1) => "a run was skipped".to_owned(),
-            Self::SkippedRuns(count) => format!("{count} runs were skipped"),
             Self::Hindered(hindrance) => hindrance.clause(run_info),
 
             Self::Overlap(clients) => {
@@ -151,6 +141,29 @@ impl Outcome {
             Self::Unanswered => "no read was answered".to_owned(),
             Self::InTermOrder => "no write came after one with a higher term".to_owned(),
             Self::NoReads => "there were no reads".to_owned(),
+        }
+    }
+}
+
+impl Count {
+    pub(super) fn clause(self, run_info: &RunInfo) -> String {
+        let Self { unit, done, total, example: WriteStep { client, n } } = self;
+        let name = run_info.name(client);
+        match unit {
+            Unit::Resource(resource) => format!("no write to {} landed", run_info.name(resource)),
+            Unit::Round => format!("{done} of {} finished", counted(total, "round")),
+            Unit::Effect
+                if total == 1
+                    && let Some(write) = run_info.write_info(client, n) =>
+            {
+                let effect = run_info.effect_name(write.resource, write.value);
+                format!("{} never happened", quoted_value(effect))
+            }
+            Unit::Effect => format!("{done} of {total} effects happened"),
+            Unit::Deposit if total == 1 => format!("{name}'s deposit did not land"),
+            Unit::Deposit => format!("{done} of {total} deposits landed"),
+            Unit::Update if total == 1 => format!("{name}'s update did not land"),
+            Unit::Update => format!("{done} of {total} updates landed"),
         }
     }
 }
@@ -225,15 +238,8 @@ fn repeated_additions(run_info: &RunInfo, writes: Requests, amount: i64) -> Stri
     format!("{noun} of {} was applied twice", numeric.format(amount.abs()))
 }
 
-fn failures(run_info: &RunInfo, sent: Requests, rejected: usize, lost: usize) -> String {
+fn rejections(run_info: &RunInfo, sent: Requests, rejected: usize) -> String {
     let total = sent.count;
-    if lost > 0 {
-        return format!(
-            "of {total} writes, {rejected} {} rejected and {lost} {} dropped",
-            was(rejected),
-            was(lost)
-        );
-    }
     let share = match rejected {
         _ if rejected < total => format!("{rejected} of {total} writes"),
         2 => "both writes".to_owned(),
@@ -245,12 +251,9 @@ fn failures(run_info: &RunInfo, sent: Requests, rejected: usize, lost: usize) ->
     }
 }
 
-/// Returns a verb phrase for a client's unsent writes: "never made its deposit".
-fn omission(run_info: &RunInfo, writes: &Omission, has_written: bool) -> String {
+/// Returns a verb phrase for a client's unsent writes: "never wrote".
+fn omission(writes: &Omission, has_written: bool) -> String {
     match writes.numbers[..] {
-        [n] if !has_written && run_info.deposit(writes.client, n).is_some() => {
-            "never made its deposit".to_owned()
-        }
         _ if !has_written => "never wrote".to_owned(),
         [_] => "left a write unsent".to_owned(),
         _ => format!("left {} writes unsent", writes.numbers.len()),

@@ -2,6 +2,7 @@
 
 use crate::check::Termination;
 use crate::report::missing::{Fate, Loss, MissingWrites, Obstacle, Stop};
+use crate::report::tally::{Failure, Stage};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::LossCause;
 use crate::sim::protocol::LossSignal;
@@ -19,6 +20,27 @@ impl MissingWrites {
             Fate::NotItsTurn => "not sent",
         };
         format!("{} {predicate}", writes_were(run_info, self.client, &self.numbers))
+    }
+}
+
+impl Failure {
+    /// Returns what became of the write, as a clause: "A's $50 was rejected".
+    pub fn clause(self, run_info: &RunInfo) -> String {
+        format!(
+            "{} {}",
+            writes_were(run_info, self.write.client, &[self.write.n]),
+            self.participle()
+        )
+    }
+
+    /// Returns the end of that clause: "rejected".
+    pub const fn participle(self) -> &'static str {
+        match self.stage {
+            Stage::Rejected => "rejected",
+            Stage::Skipped => "wrongly skipped",
+            Stage::Dropped => "dropped",
+            _ => "never sent",
+        }
     }
 }
 

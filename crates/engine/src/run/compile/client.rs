@@ -25,7 +25,7 @@ use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{
-    AdditionInfo, DepositId, PauseInfo, ProgramInfo, StepInfo, WriteInfo, WriteStep,
+    AdditionInfo, DepositId, PauseInfo, ProgramInfo, StepInfo, Tick, WriteInfo, WriteStep,
 };
 
 impl<'a> Compiler<'a> {
@@ -110,8 +110,8 @@ impl<'a> Compiler<'a> {
 
     /// Assigns each of a client's additions to a deposit.
     fn record_additions(&mut self, client: ProcessId, program: &[Op]) {
-        let is_queue_worker = self.scenario.service.features().release_completes_job
-            && program.iter().any(|op| op.kind.is_acquire());
+        let is_queue_worker =
+            self.run_info.release_completes_job && program.iter().any(|op| op.kind.is_acquire());
         let owner = (!is_queue_worker).then_some(client);
         let mut deposit = DepositId { owner, index: 0 };
         for op in program {
@@ -135,6 +135,8 @@ impl<'a> Compiler<'a> {
 
         // The rounds of a loop refer to the same step, so its address identifies it.
         let mut rounds = BTreeMap::<*const Step, u16>::new();
+        let starts = client.starts.unwrap_or_default();
+        let ticks = ticks(program, starts);
         let mut writes = Vec::new();
         for (index, (op, flat_op)) in ops().zip(flat).enumerate() {
             if let (OpKind::Write(write), FlatKind::Step(step)) = (&op.kind, flat_op.kind) {
@@ -145,6 +147,7 @@ impl<'a> Compiler<'a> {
                     resource,
                     round: *round,
                     enclosing_round: flat_op.round,
+                    tick: ticks[index],
                     step: StepId(index as u16),
                     retry_from: (write.on_failure == WriteElse::Again)
                         .then_some(StepId(write.retry_from)),
@@ -159,7 +162,6 @@ impl<'a> Compiler<'a> {
         let last_op = ops().rfind(|op| op.kind != OpKind::Release);
         let final_write = last_op.filter(|op| matches!(op.kind, OpKind::Write(_))).map(|op| op.n);
 
-        let starts = client.starts.unwrap_or_default();
         let restarts = self.scenario.faults.iter().filter_map(|fault| match fault {
             Fault::Crash { process, restart_after, at, .. }
             | Fault::Shutdown { process, restart_after, at, .. }
@@ -183,6 +185,7 @@ impl<'a> Compiler<'a> {
             final_write,
             last_start: restarts.fold(starts, Instant::max),
             restarts_on_loss: lease.loss.on_loss == OnLoss::Restart,
+            releases: ops().any(|op| op.kind == OpKind::Release),
             earliest_end: starts + total_duration(&client.steps),
             wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),
         }
@@ -409,6 +412,26 @@ impl<'a> Compiler<'a> {
             retry_from: retry_from as u16,
         }
     }
+}
+
+/// Returns the tick of each operation of a program that `starts` at the given time.
+fn ticks(program: &[Op], starts: Instant) -> Vec<Option<Tick>> {
+    let mut ticks = vec![None; program.len()];
+    for (index, op) in program.iter().enumerate() {
+        if let OpKind::AwaitRound(round) = op.kind
+            && round.is_scheduled
+            && ticks[index].is_none()
+        {
+            let body = index..usize::from(round.end);
+            let tries_once = |op: &Op| matches!(op.kind, OpKind::TryAcquire { .. });
+            ticks[body.clone()].fill(Some(Tick {
+                round: u32::from(round.index) + 1,
+                at: starts + round.every.times(round.index.into()),
+                is_shared: program[body].iter().any(tries_once),
+            }));
+        }
+    }
+    ticks
 }
 
 /// Returns what tells the effects of a later round from those of the first, such as " (round 2)".

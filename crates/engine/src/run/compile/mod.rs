@@ -115,6 +115,7 @@ impl<'a> Compiler<'a> {
                 client_count: scenario.clients.len(),
                 node_count,
                 service: scenario.service.system.server,
+                release_completes_job: scenario.service.features().release_completes_job,
                 doubles_ttl: scenario.service.system.vocabulary.doubles_ttl,
                 checks_membership: matches!(promises.lock_key, ComparedValue::Membership { .. }),
                 checks_epoch: promises.checks_epoch,

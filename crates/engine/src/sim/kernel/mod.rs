@@ -23,6 +23,7 @@ pub(crate) use random::scramble_seed;
 pub use random::splitmix64;
 pub use readings::readings_at;
 pub use record::{KernelRecord, KernelRecordKind, Label, LossCause, Observer};
+pub(crate) use retransmission::MAX_BACKOFF;
 pub(crate) use setup::{ClockStepSetup, Connections, RelayedRequest};
 pub use setup::{
     FaultKind, FaultSetup, Hop, MessageFault, MessageFaultSetup, PauseSetup, ProcessSetup, Setup,

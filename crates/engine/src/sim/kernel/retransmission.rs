@@ -9,7 +9,7 @@ use crate::sim::kernel::{Connections, FaultKind, Hop, Label, Setup};
 use crate::sim::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
-const MAX_BACKOFF: Duration = Duration::from_seconds(120);
+pub(crate) const MAX_BACKOFF: Duration = Duration::from_seconds(120);
 /// The time that Linux keeps retransmitting after a process has exited (`tcp_orphan_retries`).
 const ORPHAN_TIMEOUT: Duration = Duration::from_seconds(100);
 

@@ -26,7 +26,7 @@ pub struct Balance {
 
 /// The number of times that one effect has happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tally<'a> {
+pub struct EffectCount<'a> {
     /// The name of the effect.
     pub effect: &'a str,
     /// The number of accepted writes with that effect.
@@ -179,13 +179,13 @@ impl History {
 
     /// Returns how often each effect has happened by `at`. The list has an entry for every effect
     /// that reaches the resource in the whole run, in order of first arrival.
-    pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<Tally<'_>> {
+    pub fn tallies_at(&self, resource: ProcessId, at: Instant) -> Vec<EffectCount<'_>> {
         let mut tallies = Vec::new();
         // The position of each effect in `tallies`.
         let mut indices = BTreeMap::new();
         for write in self.writes.iter().filter(|write| write.resource == resource) {
             let index = *indices.entry(&write.effect).or_insert_with(|| {
-                tallies.push(Tally { effect: &write.effect, count: 0 });
+                tallies.push(EffectCount { effect: &write.effect, count: 0 });
                 tallies.len() - 1
             });
             let has_happened = write.outcome == Outcome::Accepted && write.decided_at <= at;

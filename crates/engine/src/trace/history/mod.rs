@@ -14,7 +14,7 @@ mod types;
 
 pub(crate) use activity::IdleState;
 pub use activity::{Activity, ClientStatus};
-pub use data::{Addition, Balance, Oversale, Tally};
+pub use data::{Addition, Balance, EffectCount, Oversale};
 pub use group::{
     CommittedWrite, GroupHistory, LeaderTransfer, LeaseCheck, LeaseSpan, Promise,
     RegisterOperation, RoleSpan,

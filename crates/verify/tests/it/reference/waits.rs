@@ -1,5 +1,6 @@
 //! Computes the waits of a run and their states from its raw records, by looking back from each one.
 
+use leaseline_engine::Scenario;
 use leaseline_engine::check::{IdleHolder, Termination};
 use leaseline_engine::report::{IdleWaiter, Wait, WaitPart, WaitState};
 use leaseline_engine::run::Plan;
@@ -10,6 +11,19 @@ use leaseline_engine::sim::protocol::{
 };
 use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 use leaseline_engine::trace::{Record, RecordKind};
+
+/// Ends the run of a queue before any worker releases. The reference knows nothing of finished jobs.
+pub(crate) fn while_work_remains(scenario: Scenario) -> Scenario {
+    if !scenario.service.is_job_queue() {
+        return scenario;
+    }
+    let records = scenario.run().expect("a valid scenario").trace.records;
+    let mut releases = records
+        .iter()
+        .filter(|it| matches!(it.kind, RecordKind::Sent { payload: Payload::Release { .. }, .. }));
+    let until = releases.next().map(|it| it.at.max(Instant::ZERO + Duration::from_micros(1)));
+    Scenario { until: until.or(scenario.until), ..scenario }
+}
 
 /// The waits of a run that ends at `end`.
 pub(crate) fn waits(plan: &Plan, records: &[Record], end: Instant) -> Vec<Wait> {
@@ -45,12 +59,6 @@ pub(crate) fn waits(plan: &Plan, records: &[Record], end: Instant) -> Vec<Wait> 
         match wait.parts.last_mut() {
             Some(last) if last.state == state => last.range.to = range.to,
             _ => wait.parts.push(WaitPart { range, state }),
-        }
-
-        // Nobody has waited for a job that turns out to be done.
-        let no_work = Note::Exited { reason: ExitCause::NoWork };
-        if records.iter().any(|record| record.at == range.to && note(record) == Some(no_work)) {
-            waits.pop();
         }
     }
     waits

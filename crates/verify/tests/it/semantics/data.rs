@@ -106,7 +106,9 @@ fn a_lost_update_shows_in_the_balance() {
 
 #[test]
 fn a_rejected_deposit_is_not_expected_in_the_balance() {
-    let report = assert_scenario(bank("token", "13s", ends_well("$120")));
+    let mut expect = ends_well("$120");
+    expect["progress"] = json!(false);
+    let report = assert_scenario(bank("token", "13s", expect));
     assert_eq!(balances(&report), [correct(100), correct(120)]);
 }
 

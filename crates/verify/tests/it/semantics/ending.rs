@@ -69,9 +69,9 @@ fn endless_program_is_cut_off_at_the_estimated_end() {
     let client = json!({
         "name": "A",
         "lease": { "loss_detection": "deadline", "on_loss": "restart" },
-        "steps": [{ "acquire": {} }, { "write": "x" }, { "wait": "2s" }, { "write": "y" }],
+        "steps": [{ "acquire": {} }, { "write": "x" }, { "wait": "12s" }, { "write": "y" }],
     });
     let report = run("1s", &json!({ "clients": [client] }));
-    assert_eq!(report.history.end.to_string(), "22s");
+    assert_eq!(report.history.end.to_string(), "32s");
     assert!(report.cut_off_clause.is_some());
 }

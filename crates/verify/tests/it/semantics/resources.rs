@@ -190,7 +190,7 @@ fn the_first_failing_check_decides_the_outcome() {
                 "writes": outcomes.map(|outcome| json!({ "outcome": outcome })),
                 "findings": findings,
                 "verdict": "harmless",
-                "progress": true,
+                "progress": outcomes[2] == "accepted",
             },
         }))
     };

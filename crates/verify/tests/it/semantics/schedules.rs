@@ -35,8 +35,10 @@ fn assert_writes(mut scenario: Value, verdict: &str, writes: &[(&str, u32)]) {
         let at = json!({ "min": format!("{second}s"), "max": format!("{second}.1s") });
         json!({ "client": client, "at": at })
     };
+    let has_each_round = writes.len() >= 3;
     let writes: Value = writes.iter().map(write).collect();
-    scenario["expect"] = json!({ "verdict": verdict, "progress": true, "writes": writes });
+    scenario["expect"] =
+        json!({ "verdict": verdict, "progress": has_each_round, "writes": writes });
     assert_scenario(scenario);
 }
 

@@ -45,12 +45,16 @@ fn a_program_with_a_release_step_releases_at_a_shutdown() {
         "faults": [shutdown("A", "4500ms")],
         "expect": {
             "verdict": "harmless",
-            "progress": true,
+            "progress": false,
             "writes": [],
             "grants": [{ "client": "A" }, { "client": "B", "at": "5100ms" }],
         },
     }));
-    assert!(report.headline.outcome.starts_with("A shut down"), "{}", report.headline);
+    assert!(
+        report.headline.to_string().contains("A shut down. B took over"),
+        "{}",
+        report.headline
+    );
 }
 
 #[test]

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use leaseline_engine::Run;
+use leaseline_engine::report::{Failure, Piece};
 use leaseline_engine::sim::id::ProcessId;
 use leaseline_engine::sim::protocol::Outcome;
 use leaseline_engine::sim::time::Instant;
 use leaseline_engine::trace::describe;
 use leaseline_engine::trace::history::Operation;
-use leaseline_engine::{MissingWrites, Run};
 
 use super::writes;
 
@@ -20,38 +21,47 @@ pub(crate) struct Omissions<'a> {
 }
 
 impl<'a> Omissions<'a> {
-    /// Names the rejected writes, or else those that were dropped or never sent.
+    /// Names the work that is not done, or else the rejected writes.
     pub(crate) fn describe(self) -> Option<String> {
-        self.describe_rejections().or_else(|| self.describe_missing())
+        self.notes().into_iter().next()
     }
 
-    /// Returns the ways to say it in a cell, longest first. None leaves out a kind of omission.
+    /// Returns the ways to say it in a cell, longest first.
     pub(super) fn notes(self) -> Vec<String> {
-        let clauses = [self.describe_rejections(), self.describe_missing()];
-        let clauses: Vec<_> = clauses.into_iter().flatten().collect();
-        let in_full = clauses.join("; ");
-        let missing = self.run.report.missing_writes.iter().filter(|writes| self.concerns(writes));
-        let count = self.rejections().len() + missing.map(|it| it.numbers.len()).sum::<usize>();
-        let is_money =
-            self.run.plan.run_info.numeric(self.resource).is_some_and(|it| it.is_money());
-        let fate = match self.rejections().len() {
-            rejected if rejected == count => "rejected",
-            _ => "not done",
-        };
-        match count {
-            0 => Vec::new(),
-            1 if let Some(amount) = self.rejections().first().and_then(|op| self.amount(op))
-                && is_money =>
-            {
-                texts!["{in_full}", "{amount} {fate}", "1 {fate}"]
+        let info = &self.run.plan.run_info;
+        let pieces = self.run.report.tally.pieces.iter().filter(|it| it.resource == self.resource);
+        let failures = pieces.filter_map(Piece::failure).filter(|it| it.at <= self.now);
+        let failures = Vec::from_iter(failures);
+        let deposit = |failure: &Failure| info.deposit(failure.write.client, failure.write.n);
+        match (&failures[..], &self.rejections()[..]) {
+            ([], []) => Vec::new(),
+            ([], [write]) => {
+                let noun =
+                    info.deposit(write.client, write.n).unwrap_or_else(|| "write".to_owned());
+                let name = info.name(write.client);
+                texts!["{name}’s {noun} was rejected", "1 write rejected", "1 rejected"]
             }
-            1 => texts!["{in_full}", "1 write {fate}", "1 {fate}"],
-            _ => texts!["{in_full}", "{count} writes {fate}", "{count} {fate}"],
+            ([], writes) => {
+                let count = writes.len();
+                texts![
+                    "{count} writes were rejected",
+                    "{count} writes rejected",
+                    "{count} rejected"
+                ]
+            }
+            ([failure], _) => {
+                let clause = describe::typeset(&failure.clause(info));
+                let what = deposit(failure).unwrap_or_else(|| "1 write".to_owned());
+                let fate = failure.participle();
+                texts!["{clause}", "{what} {fate}", "1 {fate}", "1 not done"]
+            }
+            _ => {
+                let count = failures.len();
+                let are_deposits = failures.iter().all(|it| deposit(it).is_some());
+                let noun = if are_deposits { "deposits" } else { "updates" };
+                texts!["{count} {noun} did not land", "{count} not done"]
+            }
         }
-    }
-
-    fn concerns(self, writes: &MissingWrites) -> bool {
-        writes.is_failure() && writes.resource == self.resource && writes.at <= self.now
     }
 
     /// Returns each rejected write once, unless it succeeded in another attempt.
@@ -65,37 +75,5 @@ impl<'a> Omissions<'a> {
         seen.extend(landed.iter().map(|op| (op.client, op.n)));
         rejected.retain(|op| seen.insert((op.client, op.n)));
         rejected
-    }
-
-    pub(crate) fn describe_missing(self) -> Option<String> {
-        let missing = self.run.report.missing_writes.iter().filter(|writes| self.concerns(writes));
-        match missing.collect::<Vec<_>>()[..] {
-            [] => None,
-            [writes] => Some(describe::typeset(&writes.clause(&self.run.plan.run_info))),
-            ref all => {
-                let count: usize = all.iter().map(|writes| writes.numbers.len()).sum();
-                Some(format!("{count} writes never arrived"))
-            }
-        }
-    }
-
-    /// Formats what a write adds, if that is more than nothing.
-    fn amount(self, op: &Operation) -> Option<String> {
-        let numeric = self.run.plan.run_info.numeric(self.resource)?;
-        let addition = op.addition.filter(|addition| addition.amount > 0)?;
-        Some(numeric.format(addition.amount))
-    }
-
-    fn describe_rejections(self) -> Option<String> {
-        let info = &self.run.plan.run_info;
-        let name = |op: &Operation| {
-            let noun = self.amount(op).unwrap_or_else(|| "write".to_owned());
-            format!("{}’s {noun}", info.name(op.client))
-        };
-        match self.rejections()[..] {
-            [] => None,
-            [only] => Some(format!("{} was rejected", name(only))),
-            ref all => Some(format!("{} writes were rejected", all.len())),
-        }
     }
 }

@@ -1,0 +1,72 @@
+//! The work that a write stands for.
+
+use crate::sim::id::{KeyId, ProcessId, ResourceId, ValueId};
+use crate::trace::{DepositId, RunInfo, WriteInfo, WriteStep};
+
+/// What a write does. Writes that do the same work at one resource stand in for each other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Work {
+    Effect(ValueId),
+    /// A value under an idempotency key that the resource checks.
+    Keyed(KeyId, ValueId),
+    Deposit(DepositId),
+    Unique(WriteStep),
+}
+
+/// A piece of work at one resource. Any one of its writes gets it done.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum PieceId {
+    /// One effect or one addition.
+    Single(Work),
+    /// The addition with this index in a round that only one client is meant to run.
+    SharedAddition { round: u32, index: usize },
+    /// The overwrites and log entries of one round of a scheduled job.
+    Round(u32),
+    /// All other overwrites and log entries, and everything that a leader writes.
+    Plain,
+}
+
+impl Work {
+    pub(crate) fn of(run_info: &RunInfo, step: WriteStep, write: &WriteInfo) -> Self {
+        // A Raft group's own register is not among the resources.
+        let Some(index) = run_info.resources().position(|it| it == write.resource) else {
+            return Self::Unique(step);
+        };
+        let value = run_info.aliases.canonical(ResourceId(index as u8), write.value);
+        let key = write.key.filter(|_| run_info.checks_keys(write.resource));
+        match (key, run_info.additions.get(&step)) {
+            _ if run_info.has_effects(write.resource) => Self::Effect(value),
+            (Some(key), _) => Self::Keyed(key, value),
+            (None, Some(addition)) => Self::Deposit(addition.deposit),
+            (None, None) => Self::Unique(step),
+        }
+    }
+}
+
+impl PieceId {
+    /// Returns the piece of a client's write. A client `leads` if its loops stand for endless ones.
+    pub(crate) fn of(
+        run_info: &RunInfo,
+        client: ProcessId,
+        write: &WriteInfo,
+        leads: bool,
+    ) -> Self {
+        let adds = |write: &WriteInfo| run_info.addition(client, write.n).is_some();
+        match write.tick {
+            None if leads && write.enclosing_round.is_some() => Self::Plain,
+            Some(tick) if tick.is_shared && adds(write) => {
+                let earlier = &run_info.programs[client.index()].writes[..usize::from(write.n) - 1];
+                let in_round = earlier.iter().rev().take_while(|it| it.tick == write.tick);
+                Self::SharedAddition {
+                    round: tick.round,
+                    index: in_round.filter(|it| adds(it)).count(),
+                }
+            }
+            _ if adds(write) || run_info.has_effects(write.resource) => {
+                Self::Single(Work::of(run_info, WriteStep { client, n: write.n }, write))
+            }
+            Some(tick) => Self::Round(tick.round),
+            None => Self::Plain,
+        }
+    }
+}
