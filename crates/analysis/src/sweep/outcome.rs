@@ -13,7 +13,7 @@ use leaseline_engine::verdict::{FindingId, Verdict};
 pub enum OutcomeClass {
     /// The run is harmful.
     Harm,
-    /// A write was rejected and not redone, or was lost or never sent.
+    /// Some work is not done, or a write was rejected and not redone.
     Stopped,
     /// A write was accepted after its lease had ended, or two clients held the lock.
     Late,
@@ -84,14 +84,10 @@ impl RunOutcome {
             Some(failure) => return stopped(failure.write.client, failure.participle()),
             None => {}
         }
-        // The work is done, but these show a check at work.
+        // The work is done, but this shows a check at work.
         let failed = report.history.failed_writes();
         if let Some(write) = failed.min_by_key(|write| Some(write.client) != subject) {
             return stopped(write.client, "rejected");
-        }
-        if let Some(missing) = report.missing_writes.iter().find(|it| report.tally.lacks(it)) {
-            let fate = if missing.fate == Fate::Lost { "dropped" } else { "never sent" };
-            return stopped(missing.client, fate);
         }
 
         let rejected = writes.iter().filter(|write| write.outcome == Outcome::Rejected);
@@ -126,6 +122,9 @@ impl RunOutcome {
             _ if let Some(write) = redone.first() => {
                 let label = format!("{}'s write is rejected, then redone", run.name(write.client));
                 about(OutcomeClass::Fine, write.client, &label, "redone")
+            }
+            _ if report.missing_writes.iter().any(|it| report.tally.lacks(it)) => {
+                outcome(OutcomeClass::Fine, "no harm, but not every write arrives", "no harm")
             }
             _ if let Some(label) = writes_label(run) => outcome(OutcomeClass::Fine, label, "fine"),
             _ if has(FindingId::Overlap) && report.history.group.is_none() => {

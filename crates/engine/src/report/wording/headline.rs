@@ -140,7 +140,7 @@ fn outcome_clause(
             format!("{clause}, and {} did harm", counted(harm.count, noun))
         }
         [] => clause,
-        [other] if summary.circumstance.is_none() => {
+        [other] if summary.circumstance.as_ref().and_then(Circumstance::topic).is_none() => {
             format!("{clause}, and {}", other.clause(run_info, history))
         }
         // The next sentence is about the main reason, so that comes last.

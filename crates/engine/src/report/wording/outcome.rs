@@ -115,6 +115,11 @@ impl Outcome {
             Self::Landed { writes, are_deposits, is_complete } => {
                 let noun = if *are_deposits { "deposit" } else { "write" };
                 match writes.count {
+                    1 if run_info.release_completes_job
+                        && let Some(sender) = &writes.sender =>
+                    {
+                        format!("{} did the queue's one job", name(sender))
+                    }
                     1 if let Some(sender) = &writes.sender => {
                         format!("{}'s {noun} landed", name(sender))
                     }
