@@ -20,6 +20,7 @@ pub(crate) mod names;
 mod patch;
 mod preset;
 pub(crate) mod program;
+mod schedule;
 mod start_time;
 mod timestamp;
 pub(crate) mod validate;

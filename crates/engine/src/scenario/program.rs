@@ -151,7 +151,14 @@ fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16) {
     let repeat = flat.len() as u16;
     let is_scheduled = takes_lock(steps);
     for index in 0..*times as u16 {
-        let timed = every.map(|every| TimedRound { repeat, index, end: 0, every, is_scheduled });
+        let timed = every.map(|every| TimedRound {
+            repeat,
+            index,
+            end: 0,
+            every,
+            is_scheduled,
+            tick: None,
+        });
         flat.extend(timed.map(|round| op(FlatKind::AwaitRound(round))));
 
         let start = flat.len();

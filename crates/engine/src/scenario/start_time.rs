@@ -8,7 +8,7 @@ use std::borrow::Cow;
 use serde_json::Value;
 
 use crate::scenario::format::File;
-use crate::scenario::{Errors, Scenario, Timestamp, parse_duration, print};
+use crate::scenario::{Client, Errors, Scenario, Timestamp, parse_duration, print};
 use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::sim::time_format;
 
@@ -66,7 +66,11 @@ impl Scenario {
 
         // The timestamp precedes the run. Start the run earlier, and delay every instant by the
         // same amount so that it keeps its time of day.
-        let delay = Duration::from_micros(micros_after_anchor.unsigned_abs());
+        let needed = micros_after_anchor.unsigned_abs();
+        // Ticks count from the start, so only whole periods leave them at their times of day.
+        let period = self.clients.iter().filter_map(Client::period).max();
+        let delay =
+            Duration::from_micros(needed.next_multiple_of(period.map_or(1, Duration::micros)));
         let mut delayed = self.with_delayed_instants(delay)?;
 
         // An omitted `starts` has not been delayed, so set the start of every client here.
@@ -77,8 +81,8 @@ impl Scenario {
                 if moves { old.starts } else { Some(old.starts.unwrap_or_default() + delay) };
         }
 
-        *self = Self { start_time: Some(start.shifted(micros_after_anchor)), ..delayed };
-        Ok(anchor)
+        *self = Self { start_time: Some(start.shifted(-(delay.micros() as i64))), ..delayed };
+        Ok(anchor + Duration::from_micros(delay.micros() - needed))
     }
 
     /// Returns a copy without a start time, in which every explicit instant is later by `delay`.

@@ -39,7 +39,7 @@ impl Client {
     pub(super) fn handle_auto_release_response(&mut self, cx: &mut Context<'_>, response: Payload) {
         // If the first request only read the lock record, a second one releases the lock.
         if let Payload::Record(record) = response
-            && let Some(payload) = self.lease.record_release_payload(record)
+            && let Some(payload) = self.lease.record_release_payload(record, cx.now.wall)
             && let Some(first_request) = self.lease.auto_release()
         {
             let name = MessageName { attempt: 2, ..first_request };

@@ -480,7 +480,7 @@ impl Lease {
         checks: ReleaseChecks,
     ) -> Payload {
         let version = self.presented_version(cx);
-        Payload::Release { identity: cx.identity, grant, version, checks }
+        Payload::Release { identity: cx.identity, grant, version, checks, wall: cx.now.wall }
     }
 
     /// Returns the version that the client expects the lock to have, if its requests depend on one.
@@ -510,7 +510,11 @@ impl Lease {
 
     /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one
     /// read `record`. Returns `None` if there is nothing to release.
-    pub(super) fn record_release_payload(&self, record: LockRecord) -> Option<Payload> {
+    pub(super) fn record_release_payload(
+        &self,
+        record: LockRecord,
+        wall: LocalTime,
+    ) -> Option<Payload> {
         if !self.last_saw_itself() {
             return None;
         }
@@ -522,6 +526,7 @@ impl Lease {
             grant,
             version: Serial::NONE,
             checks: ReleaseChecks::Cached,
+            wall,
         })
     }
 }

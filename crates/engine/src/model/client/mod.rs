@@ -31,7 +31,7 @@ pub use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
 pub use settings::{
     ClientSettings, Condition, Else, OnDenial, Op, OpKind, PinnedPause, TimedRound, TokenChoice,
-    WriteElse, WriteOp, reachable,
+    WallTick, WriteElse, WriteOp, reachable,
 };
 
 use crate::sim::copy::clone_in_place;

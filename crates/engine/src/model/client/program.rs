@@ -9,7 +9,7 @@ use crate::model::client::rounds::{Rounds, Turn};
 use crate::model::client::{ClientSettings, OpKind, PinnedPause, TimedRound, TokenChoice, WriteOp};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
-use crate::sim::kernel::{Effect, Thread, When};
+use crate::sim::kernel::{Effect, Thread};
 use crate::sim::protocol::{
     ExitCause, InFlight, MessageName, Note, Payload, RequestKind, RoundSkip,
 };
@@ -357,6 +357,7 @@ impl Program {
     /// Starts a new process after a crash or a shutdown.
     pub(super) fn recover(&mut self, cx: &mut Context<'_>) {
         self.versions.fill(Versions::default());
+        self.rounds.recover();
         let step = self.recovery_step(cx).unwrap_or(cx.settings.program.len() as u16);
         if self.job.has_finished {
             // The new process knows only that the job is over.
@@ -371,9 +372,9 @@ impl Program {
 
     /// Starts or skips `round` if it is due, and otherwise sleeps until it is.
     pub(super) fn await_round(&mut self, cx: &mut Context<'_>, round: TimedRound) {
-        match self.rounds.turn(round, cx.now.monotonic, cx.settings.local_start) {
+        match self.rounds.turn(round, cx.now) {
             Turn::Start => self.complete_step(cx),
-            Turn::WaitUntil(due_at) => cx.sleep_until(When::Monotonic(due_at)),
+            Turn::WaitUntil(when) => cx.sleep_until(when),
             Turn::Skip(cause) => self.skip_round(cx, round, cause),
             Turn::Pass => self.leave_round(cx, round),
         }
@@ -382,7 +383,7 @@ impl Program {
     /// Completes the current step, and leaves out the rest of `round`.
     pub(super) fn skip_round(&mut self, cx: &mut Context<'_>, round: TimedRound, cause: RoundSkip) {
         let from = StepId(self.pc);
-        cx.note(Note::RoundSkipped { round: round.index + 1, from, to: StepId(round.end), cause });
+        cx.note(Note::RoundSkipped { round: round.number(), from, to: StepId(round.end), cause });
         self.leave_round(cx, round);
     }
 

@@ -175,7 +175,8 @@ impl Client {
             // The release has read the lock record, and now clears it.
             Payload::Record(record)
                 if request.name.kind == RequestKind::Release
-                    && let Some(payload) = self.lease.record_release_payload(record) =>
+                    && let Some(payload) =
+                        self.lease.record_release_payload(record, cx.now.wall) =>
             {
                 let name = self.program.next_message_name(cx, RequestKind::Release);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);

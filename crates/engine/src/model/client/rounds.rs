@@ -5,6 +5,7 @@
 
 use crate::model::client::TimedRound;
 use crate::sim::copy::clone_in_place;
+use crate::sim::kernel::{Readings, When};
 use crate::sim::protocol::RoundSkip;
 use crate::sim::time::{Duration, LocalTime};
 
@@ -12,9 +13,11 @@ use crate::sim::time::{Duration, LocalTime};
 #[derive(Debug, Default)]
 pub(super) struct Rounds {
     repeats: Vec<Progress>,
+    /// Whether a cron job has been busy or down since it last waited for a tick.
+    was_away: bool,
 }
 
-clone_in_place!(Rounds { repeats });
+clone_in_place!(Rounds { repeats, was_away });
 
 /// The last round of a repeat that has started or been skipped.
 #[derive(Clone, Copy, Debug)]
@@ -29,7 +32,7 @@ struct Progress {
 /// What to do about a round.
 pub(super) enum Turn {
     Start,
-    WaitUntil(LocalTime),
+    WaitUntil(When),
     Skip(RoundSkip),
     /// The program has started over, and this round has long been dealt with.
     Pass,
@@ -46,33 +49,47 @@ impl Turn {
 impl Rounds {
     pub(super) fn clear(&mut self) {
         self.repeats.clear();
+        self.was_away = false;
     }
 
-    /// Decides on `round` at the monotonic time `now`, and records any decision but to wait.
-    /// `start` is the time at which the client was due to start.
-    pub(super) fn turn(&mut self, round: TimedRound, now: LocalTime, start: LocalTime) -> Turn {
+    /// Records that the process was down. It does not catch up on the ticks of that time.
+    pub(super) const fn recover(&mut self) {
+        self.was_away = true;
+    }
+
+    /// Decides on `round`, and records any decision but to wait.
+    pub(super) fn turn(&mut self, round: TimedRound, now: Readings) -> Turn {
         let TimedRound { repeat, index, every, is_scheduled, .. } = round;
-        let started = Progress { repeat, index, started_at: now };
-        let Some(last) = self.repeats.iter_mut().find(|it| it.repeat == repeat) else {
-            // A schedule that opens the program does not move with a pause or a crash at the start.
-            let tick = if is_scheduled && repeat == 0 { start.min(now) } else { now };
-            self.repeats.push(Progress { started_at: tick, ..started });
-            return Turn::at_tick(tick, now);
-        };
-        if is_scheduled && index <= last.index {
+        let last = self.repeats.iter().find(|it| it.repeat == repeat).copied();
+        if let Some(last) = last.filter(|last| is_scheduled && index <= last.index) {
             return if index == last.index { Turn::Skip(RoundSkip::Restarted) } else { Turn::Pass };
         }
 
-        let due_at = if index == 0 { now } else { last.started_at + every };
-        if now < due_at {
-            return Turn::WaitUntil(due_at);
+        let due_at =
+            last.filter(|_| index > 0).map_or(now.monotonic, |last| last.started_at + every);
+        let turn = match round.tick {
+            Some(tick) => self.cron_turn(tick.reading, every, now.wall),
+            None if now.monotonic < due_at => Turn::WaitUntil(When::Monotonic(due_at)),
+            None if is_scheduled => Turn::at_tick(due_at, now.monotonic),
+            None => Turn::Start,
+        };
+        if !matches!(turn, Turn::WaitUntil(_)) {
+            let started_at = if is_scheduled { due_at } else { now.monotonic };
+            self.repeats.retain(|it| it.repeat != repeat);
+            self.repeats.push(Progress { repeat, index, started_at });
         }
-        if !is_scheduled {
-            *last = started;
-            return Turn::Start;
-        }
+        turn
+    }
 
-        *last = Progress { started_at: due_at, ..started };
-        Turn::at_tick(due_at, now)
+    fn cron_turn(&mut self, tick: LocalTime, period: Duration, now: LocalTime) -> Turn {
+        if now < tick {
+            self.was_away = false;
+            return Turn::WaitUntil(When::Wall(tick));
+        }
+        // A timer that a pause has held back fires once, as the latest round that is due.
+        let is_held_back = !self.was_away && now < tick + period;
+        let turn = if is_held_back { Turn::Start } else { Turn::at_tick(tick, now) };
+        self.was_away |= matches!(turn, Turn::Start);
+        turn
     }
 }

@@ -26,8 +26,6 @@ pub struct ClientSettings {
     pub node: ProcessId,
     /// The time of the first step.
     pub starts_at: Instant,
-    /// The reading of its monotonic clock at that time, unless it is suspended first.
-    pub(crate) local_start: LocalTime,
     /// The seed for retry jitter.
     pub seed: u64,
     /// The way the client handles its lease.
@@ -134,8 +132,38 @@ pub struct TimedRound {
     /// The least time between the starts of two rounds.
     pub every: Duration,
     /// Whether the repeat takes the lock itself. It is then a *scheduled job*: each round has a fixed
-    /// time, its *tick*, and is skipped if it cannot start at that time.
+    /// time, its *tick*, and is skipped if the client is down or busy at that time.
     pub is_scheduled: bool,
+    /// Set if the scheduled job opens its program, which makes it a *cron job*.
+    pub tick: Option<WallTick>,
+}
+
+impl ClientSettings {
+    /// Returns the ticks of the client's cron job, in order.
+    pub fn ticks(&self) -> impl Iterator<Item = WallTick> {
+        self.program.iter().filter_map(|op| match op.kind {
+            OpKind::AwaitRound(round) => round.tick,
+            _ => None,
+        })
+    }
+}
+
+impl TimedRound {
+    /// Returns the number that identifies the round's work, from 1.
+    pub fn number(self) -> u32 {
+        self.tick.map_or(u32::from(self.index) + 1, |tick| tick.round)
+    }
+}
+
+/// A tick of a cron job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WallTick {
+    /// The number of its round, from 1. It is the same on every client.
+    pub round: u32,
+    /// The reading of the client's wall clock at which it is due.
+    pub(crate) reading: LocalTime,
+    /// The true time of that reading, or the client's start if that is later.
+    pub at: Instant,
 }
 
 /// The reaction to a `try_acquire` that fails.

@@ -50,6 +50,7 @@ pub(super) const DESCRIPTION: Description = Description {
         Transactions::machine(|settings| {
             Rules {
                 clock: ClockKind::Wall,
+                stamps_release: true,
                 has_tokens: has_version(settings),
                 hooks: if settings.is_set_to("reentrant", "no") { &NotReentrant } else { &() },
                 has_replica: true,

@@ -20,7 +20,7 @@ use crate::scenario::{
     Write, defaults,
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, StepId, ValueId};
-use crate::sim::kernel::{PauseSetup, Thread, drifted};
+use crate::sim::kernel::{PauseSetup, Thread};
 use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
@@ -33,7 +33,7 @@ impl<'a> Compiler<'a> {
     pub(super) fn compile_client(&mut self, client: &'a Client) -> ClientSettings {
         let flat = flatten(client);
         let process = validated(self.names.client(&client.name));
-        let program = self.compile_program(process, &flat);
+        let program = self.compile_program(client, process, &flat);
 
         let pinned_pauses = self.compile_pauses(process, &client.pauses, &flat);
 
@@ -76,7 +76,6 @@ impl<'a> Compiler<'a> {
             new_identity_on_restart,
             node: chosen_node.unwrap_or(self.run_info.service()),
             starts_at,
-            local_start: drifted(starts_at, client.clock.rate_ppm.unwrap_or(0).into()),
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
             fanout,
@@ -90,7 +89,12 @@ impl<'a> Compiler<'a> {
     }
 
     /// Compiles a client's unrolled steps, and describes them in the run's info.
-    fn compile_program(&mut self, process: ProcessId, flat: &[FlatOp<'_>]) -> Vec<Op> {
+    fn compile_program(
+        &mut self,
+        client: &Client,
+        process: ProcessId,
+        flat: &[FlatOp<'_>],
+    ) -> Vec<Op> {
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
         // The rounds of repeats with `every` that contain the operation, outermost first.
         let mut rounds: Vec<TimedRound> = Vec::new();
@@ -98,7 +102,10 @@ impl<'a> Compiler<'a> {
             rounds.retain(|round| program.len() < usize::from(round.end));
             let kind = match op.kind {
                 FlatKind::Step(step) => self.compile_step(step, &program, &rounds),
-                FlatKind::AwaitRound(round) => OpKind::AwaitRound(*rounds.push_mut(round)),
+                FlatKind::AwaitRound(round) => {
+                    let tick = client.tick(round.index).filter(|_| round.repeat == 0);
+                    OpKind::AwaitRound(*rounds.push_mut(TimedRound { tick, ..round }))
+                }
             };
             program.push(Op { kind, n: op.n, source: op.source });
         }
@@ -186,7 +193,7 @@ impl<'a> Compiler<'a> {
             last_start: restarts.fold(starts, Instant::max),
             restarts_on_loss: lease.loss.on_loss == OnLoss::Restart,
             releases: ops().any(|op| op.kind == OpKind::Release),
-            earliest_end: starts + total_duration(&client.steps),
+            earliest_end: client.first_step_at() + total_duration(&client.steps),
             wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),
         }
     }
@@ -355,13 +362,15 @@ impl<'a> Compiler<'a> {
         let has_effects = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Effects);
         let suffix = if has_effects { round_suffix(rounds) } else { String::new() };
         let is_later_round = rounds.iter().any(|round| round.is_scheduled && round.index > 0);
-        if is_later_round && !has_effects && write.idempotency_key.is_some() {
+        let is_log = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Log);
+        let pitfall = match write.idempotency_key {
+            Some(_) => Some("all rounds share one idempotency key"),
+            None => is_log.then_some("a round that runs twice does not count as harm"),
+        };
+        if let Some(pitfall) = pitfall.filter(|_| is_later_round && !has_effects) {
             let path = format!("resources[{}].kind", store.index());
             if self.warnings.iter().all(|warning| warning.path != path) {
-                self.warn(
-                    &path,
-                    "all rounds share one idempotency key, unless this is \"effects\"",
-                );
+                self.warn(&path, &format!("{pitfall}, unless this is \"effects\""));
             }
         }
 
@@ -425,8 +434,10 @@ fn ticks(program: &[Op], starts: Instant) -> Vec<Option<Tick>> {
             let body = index..usize::from(round.end);
             let tries_once = |op: &Op| matches!(op.kind, OpKind::TryAcquire { .. });
             ticks[body.clone()].fill(Some(Tick {
-                round: u32::from(round.index) + 1,
-                at: starts + round.every.times(round.index.into()),
+                round: round.number(),
+                at: round
+                    .tick
+                    .map_or(starts + round.every.times(round.index.into()), |tick| tick.at),
                 is_shared: program[body].iter().any(tries_once),
             }));
         }
@@ -436,10 +447,10 @@ fn ticks(program: &[Op], starts: Instant) -> Vec<Option<Tick>> {
 
 /// Returns what tells the effects of a later round from those of the first, such as " (round 2)".
 fn round_suffix(rounds: &[TimedRound]) -> String {
-    if rounds.iter().all(|round| round.index == 0) {
+    if rounds.iter().all(|round| round.number() == 1) {
         return String::new();
     }
-    let numbers: Vec<_> = rounds.iter().map(|round| (round.index + 1).to_string()).collect();
+    let numbers: Vec<_> = rounds.iter().map(|round| round.number().to_string()).collect();
     format!(" (round {})", numbers.join("."))
 }
 

@@ -78,7 +78,14 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
 
     let await_round = |index, end| {
         let every = Duration::from_seconds(1);
-        OpKind::AwaitRound(TimedRound { repeat: 2, index, end, every, is_scheduled: false })
+        OpKind::AwaitRound(TimedRound {
+            repeat: 2,
+            index,
+            end,
+            every,
+            is_scheduled: false,
+            tick: None,
+        })
     };
     assert_eq!(program[2].kind, await_round(0, 6));
     assert_eq!(program[6].kind, await_round(1, 10));

@@ -60,10 +60,9 @@ fn longest_ttl(scenario: &Scenario) -> Duration {
 
 /// Returns the earliest possible end of a client's program, and the instants that it schedules.
 fn client_times(client: &Client) -> impl Iterator<Item = Instant> {
-    let starts = client.starts.unwrap_or_default();
     let paused = client.pauses.iter().fold(Duration::ZERO, |sum, pause| sum + pause.duration);
     let pause_starts = client.pauses.iter().filter_map(|pause| pause.start.at());
-    let program_end = starts + total_duration(&client.steps) + paused;
+    let program_end = client.first_step_at() + total_duration(&client.steps) + paused;
     std::iter::once(program_end)
         .chain(latest_wait_until(&client.steps))
         .chain(pause_starts)

@@ -209,7 +209,7 @@ pub enum Note {
     /// A client left out a round of a scheduled job, or the rest of one.
     RoundSkipped {
         /// The number of the round, starting at 1.
-        round: u16,
+        round: u32,
         /// The step at which the client left the round.
         from: StepId,
         /// The first step after the round.

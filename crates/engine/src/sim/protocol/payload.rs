@@ -85,6 +85,8 @@ pub enum Payload {
         version: Serial,
         /// The condition for releasing.
         checks: ReleaseChecks,
+        /// The client's wall clock when it sent the request.
+        wall: LocalTime,
     },
     /// Asks whether the client still holds the lock.
     Check {

@@ -32,7 +32,7 @@ impl LeaseServer {
     }
 
     /// Returns whether a released lock still looks taken to a request sent at the client's `wall`
-    /// time, because it was granted so recently.
+    /// time, because it was granted or released so recently.
     pub(super) fn is_kept(&self, now: Readings, wall: LocalTime) -> bool {
         let time = if self.rules.is_compared_by_client { wall } else { self.rules.clock.read(now) };
         self.kept_until.is_some_and(|until| time < until)

@@ -34,7 +34,8 @@ pub(super) struct LeaseServer {
     pub(super) lease: Option<Lease>,
     next_token: FencingToken,
     latest_token: Option<FencingToken>,
-    /// The time until which a released lock stays taken, because of its minimum hold time.
+    /// The time until which a released lock stays taken, because of its minimum hold time or its
+    /// last holder's clock.
     kept_until: Option<LocalTime>,
     /// The clients to notify of a release.
     pub(super) subscribers: Vec<ProcessId>,

@@ -186,7 +186,7 @@ impl LeaseServer {
                     }
                 }
             }
-            Payload::Release { identity, grant, version, checks } => {
+            Payload::Release { identity, grant, version, checks, wall } => {
                 let is_match = |lease: &Lease| {
                     checks.allow(lease.identity == identity, lease.is_grant(grant, version))
                 };
@@ -196,7 +196,10 @@ impl LeaseServer {
                     }
                     Some(lease) => {
                         self.release(lease, requester, out);
-                        self.kept_until = lease.min_hold_end;
+                        // The holder's time may still be in the future of the next client.
+                        let is_stamped =
+                            self.rules.stamps_release && self.rules.is_stamped_by_client;
+                        self.kept_until = lease.min_hold_end.max(is_stamped.then_some(wall));
                         requester.respond(Payload::Released { grant }, out);
                     }
                     None => self.release_without_lease(requester, grant, checks, is_match, out),

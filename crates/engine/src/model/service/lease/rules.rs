@@ -17,6 +17,9 @@ pub(in crate::model::service) struct Rules {
     pub(crate) has_timestamp: bool,
     /// Whether a TTL counts from the client's wall clock instead.
     pub(crate) is_stamped_by_client: bool,
+    /// Whether a release sets the expiry to the current time, as ShedLock's does, instead of
+    /// deleting it.
+    pub(crate) stamps_release: bool,
     /// Whether lock requests and renewals compare the expiry with the client's wall clock instead.
     /// The server's clock then decides nothing, and the trace shows the expiry one TTL after the
     /// request.
@@ -48,6 +51,7 @@ impl Rules {
         clock: ClockKind::Monotonic,
         has_timestamp: false,
         is_stamped_by_client: false,
+        stamps_release: false,
         is_compared_by_client: false,
         identifies_grant: false,
         has_versions: false,

@@ -1,7 +1,7 @@
 //! The conditions under which the offset of a wall clock takes effect.
 //!
 //! An offset cancels out of every duration that a process measures. It matters only where a reading
-//! of one clock is compared with a reading of another.
+//! of one clock is compared with a reading of another, or decides when a cron job ticks.
 //!
 //! Some locks store a *timestamp*. One clock *stamps* the expiry when the lock is taken, and one
 //! clock is *compared* with it later. Each of them can be the server's or a client's.
@@ -154,6 +154,9 @@ impl ClockUsage<'_> {
         let deadline = &client.lease.deadline;
         if !client.behavior.acquires {
             return Some(NEVER_ACQUIRES);
+        }
+        if client.ticks().next().is_some() {
+            return None;
         }
         // Periodic checks fall on multiples of their interval, so an offset moves them.
         if deadline.deadline_clock == ClockKind::Wall && deadline.poll_interval > Duration::ZERO {
