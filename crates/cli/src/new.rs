@@ -33,6 +33,9 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "DURATION", value_parser = parse_duration, requires = "lock")]
     #[arg(default_value_t = Questionnaire::DEFAULT_DURATION)]
     takes: Duration,
+    /// Is it a cron job? Then both clients try the lock once in each period of this length.
+    #[arg(long, value_name = "DURATION", value_parser = parse_period, requires = "lock")]
+    every: Option<Duration>,
     /// What does the target check? An idempotency key can join another check, as in
     /// `version,idempotency-key`.
     #[arg(long, default_value = "none", value_parser = keyword::<TargetCheck>(), requires = "lock")]
@@ -43,9 +46,16 @@ pub(crate) struct Arguments {
     output: Option<PathBuf>,
 }
 
+fn parse_period(text: &str) -> std::result::Result<Duration, String> {
+    match parse_duration(text).map_err(|error| error.to_string())? {
+        Duration::ZERO => Err("must be longer than 0s".to_owned()),
+        period => Ok(period),
+    }
+}
+
 pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
-    let Arguments { work, takes: duration, .. } = *arguments;
+    let Arguments { work, takes: duration, every, .. } = *arguments;
     let Lock { service, mut habits } = Lock::parse(lock, &arguments.settings)?;
 
     let choices = TargetCheck::choices(&service, work);
@@ -84,8 +94,9 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
         errors.0.retain(|error| !is_repeated(&error.path));
         Error(in_users_terms(&Error::invalid(lock, &errors).0))
     };
-    let scenario =
-        Questionnaire { service, work, duration, guard, habits }.scenario().map_err(invalid)?;
+    let scenario = Questionnaire { service, work, duration, every, guard, habits }
+        .scenario()
+        .map_err(invalid)?;
     let text = scenario_file_text(&print(&scenario));
 
     let mut output = Output::default();

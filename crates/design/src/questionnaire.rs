@@ -47,6 +47,8 @@ pub struct Questionnaire {
     pub work: Work,
     /// The time that the work takes.
     pub duration: Duration,
+    /// The period, if the work is a cron job.
+    pub every: Option<Duration>,
     /// The check that the target of the work applies.
     pub guard: TargetCheck,
     /// The ways in which the clients differ from a typical user of the lock.
@@ -182,9 +184,15 @@ impl Questionnaire {
     ///
     /// Fails if the library or the lock service rejects the settings.
     pub fn design(&self) -> Result<Scenario, Errors> {
+        let has_key = self.checks().contains(&Check::IdempotencyKey);
+        if self.every.is_some() && has_key && self.work != Work::Effect {
+            let message = "On a schedule, an idempotency key is modeled only for work that sends or charges something.";
+            return Err(Errors::single("", message));
+        }
         let mut design = self.draft();
         // This is not an answer, but follows from the lock's settings.
-        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design));
+        design.clients[RIVAL.index()].starts =
+            self.every.is_none().then(|| self.rival_start(&design));
         compile(&design)?;
         Ok(design)
     }
@@ -215,7 +223,8 @@ impl Questionnaire {
     /// Reads the answers off the holder and the target, and ignores everything else.
     fn read(scenario: &Scenario) -> Option<Self> {
         let [holder, _rival] = &scenario.clients[..] else { return None };
-        let actions = || holder.steps.iter().map(|step| &step.action);
+        let actions = || holder.job_steps().iter().map(|step| &step.action);
+        let every = holder.period();
         let target = scenario.resources.first();
         let is_computed = |action: &Action| match action {
             Action::Write(write) => write.depends_on_read == Some(true) || write.add.is_some(),
@@ -252,8 +261,8 @@ impl Questionnaire {
         let habits = Habits {
             lease,
             tries_once: Some(tries_once)
-                .filter(|once| *once != preset.is_some_and(|preset| preset.tries_once)),
-            releases: preset.is_some_and(|preset| preset.keeps_lock)
+                .filter(|once| *once != typically_tries_once(preset, every, &lease)),
+            releases: typically_keeps_lock(preset, every)
                 && actions().any(|action| *action == Action::Release),
             redoes_write: actions().any(|action| match action {
                 Action::Write(write) => write.on_failure == Some(WriteElse::Again),
@@ -263,7 +272,14 @@ impl Questionnaire {
             target_checks: if checks.len() > 1 { checks } else { Vec::new() },
         };
         let duration = work_duration(holder)?;
-        Some(Self { service, work, duration, guard: guard.unwrap_or(TargetCheck::None), habits })
+        Some(Self {
+            service,
+            work,
+            duration,
+            every,
+            guard: guard.unwrap_or(TargetCheck::None),
+            habits,
+        })
     }
 
     /// Returns the design at its [most instructive](most_instructive) schedule.
@@ -280,7 +296,11 @@ impl Questionnaire {
     }
 
     fn tries_once(&self) -> bool {
-        self.habits.tries_once.unwrap_or(self.preset().is_some_and(|preset| preset.tries_once))
+        self.habits.tries_once.unwrap_or(typically_tries_once(
+            self.preset(),
+            self.every,
+            &self.habits.lease,
+        ))
     }
 
     fn checks(&self) -> Vec<Check> {
@@ -428,7 +448,9 @@ impl Questionnaire {
             self.checks().contains(&Check::IdempotencyKey).then(|| format!("job {job}"));
 
         // A queue hands out a job only until it is acknowledged, so its worker need not look first.
-        let looks_first = self.work == Work::Effect && !self.service.is_job_queue();
+        // A cron job counts on the lock to make the other client skip the round.
+        let skips_round = self.every.is_some() && self.tries_once();
+        let looks_first = self.work == Work::Effect && !self.service.is_job_queue() && !skips_round;
         write.condition = looks_first.then_some(Condition::NotDone);
         write.on_failure = self.habits.redoes_write.then_some(WriteElse::Again);
 
@@ -447,12 +469,18 @@ impl Questionnaire {
             actions.extend(self.habits.lease_checks.iter().map(check));
             actions.push(Action::Write(write));
         }
-        if self.habits.releases || !self.preset().is_some_and(|preset| preset.keeps_lock) {
+        if self.habits.releases || !typically_keeps_lock(self.preset(), self.every) {
             actions.push(Action::Release);
         }
 
         let steps = actions.into_iter().map(|action| Step { action, label: None }).collect();
-        Client { name: name.into(), lease: self.lease(), steps, ..Client::default() }
+        let mut client =
+            Client { name: name.into(), lease: self.lease(), steps, ..Client::default() };
+        if let Some(every) = self.every {
+            // A fault then has a round before it and one after it.
+            client.schedule(every, 3);
+        }
+        client
     }
 
     fn lease(&self) -> LeaseOverrides {
@@ -464,6 +492,19 @@ impl Questionnaire {
     }
 }
 
+fn typically_tries_once(
+    preset: Option<&Preset>,
+    every: Option<Duration>,
+    lease: &LeaseOverrides,
+) -> bool {
+    (every.is_some() && lease.acquire_timeout.is_none())
+        || preset.is_some_and(|preset| preset.tries_once)
+}
+
+fn typically_keeps_lock(preset: Option<&Preset>, every: Option<Duration>) -> bool {
+    every.is_none() && preset.is_some_and(|preset| preset.keeps_lock)
+}
+
 /// Returns whether a client reacts to a lost lease, although a typical one would not even notice.
 fn implies_detection(service: &Service, lease: &LeaseOverrides) -> bool {
     let typical = service.default_client(service.effective_ttl());
@@ -471,7 +512,7 @@ fn implies_detection(service: &Service, lease: &LeaseOverrides) -> bool {
 }
 
 fn work_duration(client: &Client) -> Option<Duration> {
-    client.steps.iter().find_map(|step| match step.action {
+    client.job_steps().iter().find_map(|step| match step.action {
         Action::Work(duration) => Some(duration),
         _ => None,
     })
@@ -517,7 +558,9 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
     if schedules.is_empty() {
         // No pause lets the rival take over, so show what a crash does.
         let crash = with_crash(design, midway);
-        let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
+        // A cron job may only have run out of rounds.
+        let blocks_rival =
+            design.period().is_none() && grant_time(&crash.run().ok()?, RIVAL).is_none();
         return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
     }
 

@@ -145,5 +145,5 @@ pub fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
         scenario.service
     };
     let duration = parse_duration(takes).expect("a duration");
-    Questionnaire { service, work, duration, guard: TargetCheck::None, habits }
+    Questionnaire { service, work, duration, every: None, guard: TargetCheck::None, habits }
 }

@@ -38,7 +38,7 @@ pub fn random_design(seed: u64) -> Scenario {
         let duration = Duration::from_millis(
             rng.choice([200, 1500, 4000, 12_000, 45_000, 120_000]).expect("a length"),
         );
-        let answers = Questionnaire { service, work, duration, guard, habits };
+        let answers = Questionnaire { service, work, duration, every: None, guard, habits };
         if let Ok(design) = answers.design() {
             return design;
         }

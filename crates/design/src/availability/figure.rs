@@ -161,6 +161,8 @@ pub struct Figure {
     pub metric: AvailabilityMetric,
     /// The answer.
     pub value: FigureValue,
+    /// The rounds of a cron job that a failover costs, if its ticks decide that.
+    pub rounds: Option<u32>,
     /// The reason for the answer, in Markdown. It names the settings that determine the answer.
     pub sentence: String,
     /// A sentence in Markdown that states the answer and can stand alone.
@@ -202,6 +204,7 @@ impl Figure {
         Self {
             metric,
             value,
+            rounds: None,
             sentence: String::new(),
             consequence: String::new(),
             omission: None,
@@ -225,7 +228,14 @@ impl Figure {
         let is_tolerance = self.metric.is_tolerance();
         match self.value {
             FigureValue::Time(time) if is_tolerance => return self.metric.format(time),
-            FigureValue::Time(time) => return format!("up to {}", self.metric.format(time)),
+            FigureValue::Time(time) => {
+                let rounds = match self.rounds {
+                    None => "",
+                    Some(1) => " (1\u{a0}round)",
+                    Some(count) => &format!(" ({count}\u{a0}rounds)"),
+                };
+                return format!("up to {}{rounds}", self.metric.format(time));
+            }
             FigureValue::Unlimited => "any length",
             FigureValue::Never if is_tolerance => "none",
             FigureValue::Never => "never",

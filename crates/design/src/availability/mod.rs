@@ -82,6 +82,7 @@ impl Design {
     /// Measures one figure. Its value is [`FigureValue::Unknown`] if that takes too much work.
     pub fn figure(&self, metric: AvailabilityMetric) -> Figure {
         let without_schedule = |value, sentence: &str| Figure {
+            rounds: None,
             metric,
             value,
             sentence: sentence.to_owned(),

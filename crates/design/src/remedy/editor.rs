@@ -297,6 +297,18 @@ pub(super) fn holders(scenario: &mut Scenario) -> impl Iterator<Item = &mut Clie
     scenario.clients.iter_mut().filter(|client| any_step(&client.steps, &is_acquire))
 }
 
+/// Returns the body of the repeat that is the whole program and takes the lock, or else `steps`.
+pub(super) fn locking_steps(steps: &mut Vec<Step>) -> &mut Vec<Step> {
+    let is_one_repeat = matches!(steps[..], [Step { action: Action::Repeat { .. }, .. }]);
+    if !is_one_repeat || !any_step(steps, &is_acquire) {
+        return steps;
+    }
+    let Action::Repeat { steps: round, .. } = &mut steps[0].action else {
+        unreachable!("matched above")
+    };
+    locking_steps(round)
+}
+
 pub(super) fn is_acquire(step: &Step) -> bool {
     matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. })
 }

@@ -410,6 +410,11 @@ fn hold_lock_for_writes(steps: &mut Vec<Step>, target: &Target) -> bool {
         |step: &Step| any_step(std::slice::from_ref(step), &|step| target.is_written_by(step));
     let Some(last_write) = steps.iter().rposition(contains_write) else { return false };
 
+    if let Action::Repeat { steps: round, .. } = &mut steps[last_write].action
+        && any_step(round, &is_acquire)
+    {
+        return hold_lock_for_writes(round, target);
+    }
     if !any_step(steps, &is_acquire) {
         let acquire = Action::Acquire { retry_every: None, give_up_after: None };
         steps.insert(last_write + 1, Step { label: None, action: Action::Release });

@@ -10,7 +10,9 @@
 use leaseline_analysis::explore::without_faults;
 use leaseline_engine::model::service::MIN_HOLD;
 use leaseline_engine::scenario::defaults::lease_settings;
-use leaseline_engine::scenario::{Action, CheckMethod, CheckStep, Client, Clock, Service, Step};
+use leaseline_engine::scenario::{
+    Action, CheckMethod, CheckStep, Client, Clock, Scenario, Service, Step,
+};
 use leaseline_engine::sim::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
@@ -19,7 +21,7 @@ use leaseline_engine::sim::setting::SettingValue;
 use leaseline_engine::sim::time::Duration;
 use leaseline_engine::trace::describe::short_duration;
 
-use crate::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
+use crate::remedy::editor::{Editor, all_steps, any_step, holders, locking_steps, uses_lock};
 
 /// Common TTLs, in seconds.
 const COMMON_TTL_SECONDS: [u64; 13] =
@@ -28,18 +30,33 @@ const COMMON_TTL_SECONDS: [u64; 13] =
 /// The part of a title that mentions the effect of [`add_releases`].
 const RELEASE_SUFFIX: &str = " and release after the last step";
 
+fn is_allowed(service: &Service, duration: Duration) -> bool {
+    let ttl = Ttl::After(duration);
+    service.granted_ttl(ttl) == ttl
+        && (service.system.validate)(&service.default_client(ttl)).is_none()
+}
+
 /// Returns the shortest common TTL of at least `min` that the lock service neither rejects nor
 /// clamps. Falls back to `min` itself, and then to the longest common TTL that is allowed.
 fn choose_ttl(service: &Service, min: Duration) -> Option<Duration> {
-    let is_allowed = |duration: &Duration| {
-        let ttl = Ttl::After(*duration);
-        service.granted_ttl(ttl) == ttl
-            && (service.system.validate)(&service.default_client(ttl)).is_none()
-    };
+    let is_allowed = |duration: &Duration| is_allowed(service, *duration);
     let allowed: Vec<_> =
         COMMON_TTL_SECONDS.into_iter().map(Duration::from_seconds).filter(is_allowed).collect();
     let common = allowed.iter().copied().find(|ttl| *ttl >= min);
     common.or(Some(min).filter(is_allowed)).or(allowed.last().copied())
+}
+
+/// Caps a time for which the lock stays taken, so that it is free at a cron job's next tick. The cap
+/// is midway between the time `needed` and the period, unless the period is shorter than that.
+fn within_period(scenario: &Scenario, time: Duration, needed: Duration) -> Duration {
+    let period = scenario.period().filter(|period| *period > needed);
+    let Some(midpoint) = period.map(|period| (needed + period).divided_by(2)) else { return time };
+    // Prefer a number that reads well, as long as it keeps most of the margin.
+    let margin = midpoint.saturating_sub(needed);
+    let units = [3600, 60, 1].map(Duration::from_seconds);
+    let unit = units.into_iter().find(|unit| unit.times(3) <= margin).map_or(1, Duration::micros);
+    let cap = Duration::from_micros(midpoint.micros() / unit * unit);
+    if is_allowed(&scenario.service, cap) { time.min(cap) } else { time }
 }
 
 /// Gives a TTL to a lock that never expires, so that a crashed holder cannot keep it.
@@ -53,14 +70,15 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     editor.vocabulary().ttl?;
     let job_with_margin = editor.scenario.longest_job().times(2);
     let system_ttl = editor.scenario.service.system.ttl.duration();
-    let ttl =
+    let allowed =
         choose_ttl(&editor.scenario.service, system_ttl.unwrap_or(USUAL_TTL).max(job_with_margin))?;
+    let ttl = within_period(editor.scenario, allowed, editor.scenario.longest_job());
     editor.scenario.set_ttl(Ttl::After(ttl));
     editor.ttl = Some(ttl);
 
     let name = editor.state_ttl_name();
     let title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
-    if ttl < job_with_margin
+    if allowed < job_with_margin
         && let Some(renewal) = renew_often_enough(editor)
     {
         return Some(format!("{title}. {renewal}"));
@@ -158,15 +176,18 @@ pub(super) fn hold_longer(editor: &mut Editor<'_>) -> Option<String> {
     let is_single_attempt = |step: &Step| matches!(step.action, Action::TryAcquire { .. });
     let clients = editor.original.clients.iter();
     let callers = clients.filter(|client| any_step(&client.steps, &is_single_attempt));
-    let starts = callers.map(|client| client.starts.unwrap_or_default());
-    let spread = starts.clone().max()?.since(starts.min()?);
+    let lags = callers.map(|client| match client.period() {
+        Some(_) => -client.clock.offset.unwrap_or_default().micros(),
+        None => client.starts.unwrap_or_default().micros() as i64,
+    });
+    let spread = Duration::from_micros(lags.clone().max()?.abs_diff(lags.min()?));
     // The change helps only against a job that runs twice without any fault.
     let repeats = without_faults(editor.original).run().ok()?.report.metrics.duplicate_effects > 0;
     if !repeats || editor.scenario.longest_job() >= spread {
         return None;
     }
 
-    let hold = choose_ttl(service, spread.times(2))?;
+    let hold = within_period(editor.original, choose_ttl(service, spread.times(2))?, spread);
     editor.scenario.service.set_setting(MIN_HOLD, SettingValue::Duration(hold));
     if editor.ttl.is_some_and(|ttl| ttl < hold) {
         set_ttl(editor, hold);
@@ -184,7 +205,10 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let min = if job >= old && !all_renew(editor) { job.times(2) } else { old.times(4) };
     // Up to half of a lease has passed when a fault starts.
     let min = min.max(editor.fault_length.times(3));
-    let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
+    let ttl = within_period(editor.scenario, choose_ttl(&editor.scenario.service, min)?, job);
+    if ttl <= old {
+        return None;
+    }
     set_ttl(editor, ttl);
     let name = editor.state_ttl_name();
     Some(format!("Raise {name} to {}", short_duration(ttl)))
@@ -252,8 +276,9 @@ pub(super) fn add_releases(editor: &mut Editor<'_>) -> bool {
     let mut changed = false;
     for client in holders(editor.scenario) {
         if !any_step(&client.steps, &|step| step.action == Action::Release) {
-            let end = client.steps.iter().take_while(|step| step.action != Action::Exit).count();
-            client.steps.insert(end, Step { label: None, action: Action::Release });
+            let steps = locking_steps(&mut client.steps);
+            let end = steps.iter().take_while(|step| step.action != Action::Exit).count();
+            steps.insert(end, Step { label: None, action: Action::Release });
             changed = true;
         }
     }

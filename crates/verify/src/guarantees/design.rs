@@ -118,6 +118,9 @@ impl Generator {
             for _ in 0..generator.rng.usize(..MAX_EDITS) {
                 generator.try_edit(is_covered);
             }
+            if system.is_some() && one_in(&mut generator.rng, 5) {
+                generator.try_schedule();
+            }
             if gets_write_accepted(&generator.design) {
                 return generator;
             }
@@ -262,6 +265,20 @@ impl Generator {
             },
             "steps": steps,
         })
+    }
+
+    /// Makes every program a cron job, if the design is still covered then.
+    fn try_schedule(&mut self) {
+        let every = format!("{}ms", self.scale_ms * self.rng.u64(1..4));
+        let mut file = self.file.clone();
+        for client in file["clients"].as_array_mut().expect("a list of clients") {
+            let round = client["steps"].take();
+            client["steps"] = json!([{ "repeat": { "times": 2, "every": every, "steps": round } }]);
+        }
+        if let Some(design) = parse(&file).filter(is_covered) {
+            self.design = design;
+            self.file = file;
+        }
     }
 
     /// Makes one random edit, which may leave the file invalid.

@@ -12,6 +12,7 @@ use leaseline_verify::fixtures::explore_until_known;
 fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {
     let service = Service::from(Library::new(preset));
     Questionnaire {
+        every: None,
         service,
         work,
         duration: Questionnaire::DEFAULT_DURATION,

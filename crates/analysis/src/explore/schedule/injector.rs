@@ -389,6 +389,10 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
         match op.kind {
             OpKind::Work(duration) | OpKind::Wait(duration) => total += duration,
             OpKind::AwaitRound(round) if round.index > 0 => total += round.every,
+            // Another start can make the wait for the first tick last a whole period.
+            OpKind::AwaitRound(round) if let Some(tick) = round.tick => {
+                total += round.every.max(tick.at.since(settings.starts_at));
+            }
             OpKind::AwaitRound(_) => {}
             OpKind::Acquire { retry_every, .. } => {
                 total += retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip;

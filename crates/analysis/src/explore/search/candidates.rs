@@ -115,6 +115,13 @@ impl Collector {
             }
         }
 
+        // A pause at a tick comes too late to hold it back. Later ticks are like the first few.
+        for (client, settings) in injector.plan.run_info.clients().zip(&injector.plan.clients) {
+            for tick in settings.ticks().take(3).filter(|tick| tick.at > Instant::ZERO) {
+                let at = tick.at - Duration::from_millis(1);
+                self.add_pause(client, Start::At(at), at);
+            }
+        }
         for &ProcessEvent { process, at, .. } in &points.client_events {
             self.add_pause(process, Start::At(at), at);
             if injector.strategy.checks_progress {

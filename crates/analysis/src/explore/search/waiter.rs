@@ -42,6 +42,10 @@ impl ImpatientWaiter {
         let lineup = [Instance::new(holder, Instant::ZERO), Instance::new(waiter, arrival)];
         let until = Some(Instant::ZERO + job);
         let mut experiment = Scenario { until, ..with_lineup(scenario, &lineup) };
+        // A cron job would wait for its next tick.
+        for client in &mut experiment.clients {
+            client.steps = client.job_steps().to_vec();
+        }
 
         // Wait for the mean of the random delay, so that the result is the typical one.
         let lease = &mut experiment.clients[WAITER.index()].lease;

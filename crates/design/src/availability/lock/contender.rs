@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use leaseline_engine::model::client::{OnDenial, OpKind};
+use leaseline_engine::model::client::{ClientSettings, OnDenial, OpKind};
 use leaseline_engine::run::Plan;
 use leaseline_engine::scenario::defaults::lease_settings;
 use leaseline_engine::scenario::{Client, Clock, ProcessName, Scenario};
@@ -52,6 +52,8 @@ pub(super) struct Usage {
     /// Whether the program has a `try_acquire` step. The service cannot queue or notify such a
     /// client.
     pub(super) makes_single_attempts: bool,
+    /// The period of a cron job that asks for the lock at its ticks, and at no other time.
+    pub(super) period: Option<Duration>,
     /// Whether the program has a `release` step.
     pub(super) releases: bool,
     /// Whether the client releases the lock at a clean shutdown.
@@ -85,6 +87,7 @@ impl Contender {
     /// Reduces one client. Returns `None` if its program never acquires the lock.
     fn of(plan: &Plan, id: ProcessId, client: &Client) -> Option<Self> {
         let mut usage = Usage::of(plan, id)?;
+        usage.period = client.period().filter(|_| asks_only_at_ticks(&plan.clients[id.index()]));
         let mut client = Client {
             connects_to: client.connects_to.clone(),
             clock: Clock { steps: Vec::new(), ..client.clock.clone() },
@@ -246,6 +249,7 @@ impl Usage {
         self.retry_every = self.retry_every.max(other.retry_every);
         self.gives_up |= other.gives_up;
         self.makes_single_attempts |= other.makes_single_attempts;
+        self.period = self.period.filter(|period| other.period == Some(*period));
         self.releases &= other.releases;
         self.releases_at_shutdown &= other.releases_at_shutdown;
         self.busy_for = self.busy_for.max(other.busy_for);
@@ -276,6 +280,9 @@ impl ProgramClock {
         match *step {
             OpKind::Work(duration) | OpKind::Wait(duration) => self.now += duration,
             OpKind::WaitUntil(at) => self.now = self.now.max(at),
+            OpKind::AwaitRound(round) if let Some(tick) = round.tick => {
+                self.now = self.now.max(tick.at)
+            }
             OpKind::AwaitRound(round) => {
                 let start = *self.repeat_starts.entry(round.repeat).or_insert(self.now);
                 self.now = self.now.max(start + round.every.times(round.index.into()));
@@ -283,6 +290,15 @@ impl ProgramClock {
             _ => {}
         }
     }
+}
+
+fn asks_only_at_ticks(client: &ClientSettings) -> bool {
+    client.program.array_windows().all(|[before, op]| match op.kind {
+        OpKind::TryAcquire { on_failure: OnDenial::SkipRound(round) } => {
+            round.tick.is_some() && before.kind == OpKind::AwaitRound(round)
+        }
+        _ => !op.kind.is_acquire(),
+    })
 }
 
 const fn is_sleep(step: &OpKind) -> bool {

@@ -12,14 +12,14 @@
 //! watches the lock instead, and takes it once it has seen no renewal for a TTL.
 
 use leaseline_engine::model::client::Else;
-use leaseline_engine::scenario::{Action, Cut, Fault, Scenario};
+use leaseline_engine::scenario::{Action, Client, Cut, Fault, Scenario};
 use leaseline_engine::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl, Ttl};
 use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
 use crate::availability::lock::pair::{
-    Finish, HOLDER, MAX_ATTEMPTS, Pair, holder_mut, open_ended, repeat,
+    Finish, HOLDER, MAX_ATTEMPTS, Pair, holder_mut, open_ended, repeat, steps, successor_mut,
 };
-use crate::availability::reason::{FigureReason, Mishap};
+use crate::availability::reason::{Explanation, FigureReason, Mishap};
 use crate::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::availability::watch::{SECOND_RENEWAL, Watch};
 use crate::availability::{AvailabilityMetric, Figure, FigureValue, MICROS_PER_MILLI};
@@ -184,6 +184,10 @@ impl Pair<'_> {
     ) -> Result<Figure> {
         let stop = if self.releases(metric) { Stop::Release } else { Stop::Crash };
 
+        if let Some(figure) = self.failover_in_ticks(metric, stop, runner)? {
+            return Ok(figure);
+        }
+
         // A lease has the most time left just after it was granted or renewed, so try both.
         let mut worst = self.slowest_handover(GRAIN, stop, runner)?;
         let later_stop = match self.baseline.round_times(SECOND_RENEWAL).first() {
@@ -218,6 +222,54 @@ impl Pair<'_> {
             }
         }
         Ok(Figure::new(metric, value, explanation, open_ended(worst.scenario)))
+    }
+
+    /// Measures the failover between two cron jobs. Returns `None` unless the holder's tick decides
+    /// when its lease ends: a renewal or a scan for sessions can put that end at any time.
+    fn failover_in_ticks(
+        &self,
+        metric: AvailabilityMetric,
+        stop: Stop,
+        runner: &mut Runner,
+    ) -> Result<Option<Figure>> {
+        let ends_with_ttl = self.lease.renew_every.is_none()
+            && !self.has_client_side_expiry
+            && !self.base.service.features().has_sessions;
+        let period = self.holder.usage.period.filter(|it| self.successor.usage.period == Some(*it));
+        let Some(period) = period.filter(|_| ends_with_ttl) else { return Ok(None) };
+        let times = self.horizon.micros().div_ceil(period.micros()).min(MAX_ATTEMPTS) as u16;
+        let put_on_schedule = |client: &mut Client| {
+            let attempt = Action::TryAcquire { on_failure: None };
+            client.steps = steps(vec![attempt, Action::Work(self.margin()), Action::Release]);
+            client.schedule(period, times.into());
+        };
+
+        // Only the second tick is sure to be on time, whatever the holder's clock.
+        let mut holder = self.holder.client.clone();
+        put_on_schedule(&mut holder);
+        let Some(tick) = holder.tick(1) else { return Ok(None) };
+        // Real timers fire a little late, so a TTL of exactly one period tends to cost another round.
+        let offset = tick.at.since(Instant::ZERO) + GRAIN;
+        let stopping = self.stopping(offset, GRAIN, stop);
+        let alone = runner.run_to_end(&stopping)?;
+        let mut scenario =
+            self.with_successor(&stopping, self.acquired_at + offset, Vec::new(), period);
+        put_on_schedule(successor_mut(&mut scenario));
+        let (Some(stopped_at), Some(taken_at)) = (alone.stopped_at, runner.takeover(&scenario)?)
+        else {
+            return Ok(None);
+        };
+
+        let successor = successor_mut(&mut scenario);
+        let last_tick =
+            (0..times).filter_map(|index| successor.tick(index)).rfind(|it| it.at <= taken_at);
+        let rounds =
+            last_tick.map(|last| last.round.saturating_sub(tick.round)).filter(|it| *it > 0);
+        let value = FigureValue::Time(upper_bound(taken_at.since(stopped_at)));
+        let explanation =
+            Explanation { caveats: Vec::new(), ..self.explain_failover(metric, value, &alone) };
+        scenario.until = Some(taken_at + self.margin().times(2));
+        Ok(Some(Figure { rounds, ..Figure::new(metric, value, explanation, scenario) }))
     }
 
     /// Returns an experiment in which the holder starts after `offset`, and releases the lock or

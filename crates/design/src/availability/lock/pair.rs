@@ -269,7 +269,7 @@ fn add_client(
     }
 }
 
-fn steps(actions: Vec<Action>) -> Vec<Step> {
+pub(super) fn steps(actions: Vec<Action>) -> Vec<Step> {
     actions.into_iter().map(|action| Step { action, label: None }).collect()
 }
 

@@ -65,6 +65,10 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
         failovers(&needed, "takes"),
         tolerances(&needed, |_| "").map(|faults| format!("Survives {faults}.")),
         failovers(&worse, verb),
+        worse
+            .iter()
+            .find(|figure| figure.value == FigureValue::Never)
+            .map(|figure| format!("Nobody can then take over. {}", figure.sentence)),
         loses_waiter.then(|| "A waiter may give up before it can take over.".to_owned()),
         lower_tolerances(&worse),
     ];
@@ -80,8 +84,8 @@ impl Availability {
 
 /// Returns a sentence about the failover times among `figures`, if there are any.
 fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
-    let text =
-        |metric| figures.iter().find(|figure| figure.metric == metric).map(|figure| figure.text());
+    let times = || figures.iter().filter(|figure| figure.value != FigureValue::Never);
+    let text = |metric| times().find(|figure| figure.metric == metric).map(|figure| figure.text());
     Some(match (text(AvailabilityMetric::Failover), text(AvailabilityMetric::CleanFailover)) {
         (Some(crash), Some(clean)) if crash != clean => {
             format!("Failover {verb} {crash}, and {clean} after a shutdown.")

@@ -88,6 +88,7 @@ impl Races {
         }
         let design = self.base_scenario();
         let Some(rival) = *rival else {
+            self.race_late_ticks(&design);
             self.race_as_written(design, access);
             return;
         };
@@ -95,8 +96,10 @@ impl Races {
             self.try_late_lock_request(&design, access, rival);
         }
 
-        // A run without the rival shows when the access happens.
         let holder = Instance::new(access.client.index(), Instant::ZERO);
+        self.race_late_ticks(&with_lineup(&design, &[holder, Instance::new(rival, Instant::ZERO)]));
+
+        // A run without the rival shows when the access happens.
         let Some(mut solo_injector) = self.stage(with_lineup(&design, &[holder])) else { return };
         let Some(solo) = self.locate_access(&mut solo_injector, access, CLIENT, &[]) else {
             return;
@@ -111,6 +114,23 @@ impl Races {
         }
         if !self.token_resets(access).is_empty() {
             self.race_with_second_token(&design, access, rival, &solo);
+        }
+    }
+
+    /// Pauses each cron job across a tick, so that it runs the round after another client has.
+    fn race_late_ticks(&mut self, scenario: &Scenario) {
+        let Some(period) = scenario.period() else { return };
+        let Some(mut injector) = self.stage(scenario.clone()) else { return };
+        for process in (0..scenario.clients.len() as u8).rev().map(ProcessId) {
+            // The first tick may come at the very start, before any pause can.
+            let first_ticks = injector.plan.clients[process.index()].ticks().take(2);
+            for tick in Vec::from_iter(first_ticks.filter(|tick| tick.at > Instant::ZERO)) {
+                // The lock is most likely to be free at the end of the period.
+                let lead = SECOND.min(period.divided_by(100));
+                let duration = self.cap_duration(period);
+                let pause = Move::Pause { process, start: Start::At(tick.at - lead), duration };
+                self.try_schedule(&mut injector, &[pause]);
+            }
         }
     }
 
