@@ -81,6 +81,7 @@ impl Tab {
                             "how",
                             "else",
                             "times",
+                            "every",
                             "steps",
                         ],
                     );

@@ -6,7 +6,7 @@ use leaseline_engine::scenario::{
 };
 use leaseline_engine::sim::id::{ProcessId, ResourceId};
 use leaseline_engine::sim::protocol::ReleaseChecks;
-use leaseline_engine::sim::time::Instant;
+use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::describe;
 use crate::app::edit::program::{StepPath, WrittenStep, outline, unroll};
@@ -17,6 +17,8 @@ use crate::app::run::ShownScenario;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Statement {
     pub path: StepPath,
+    /// The period of a timed loop, which comes first and can be edited too.
+    pub period: Option<Duration>,
     pub head: String,
     /// The current value of the argument, as the edit that would set it. The sign of an amount is
     /// part of `head`.
@@ -29,6 +31,9 @@ pub(crate) struct Statement {
 }
 
 impl Statement {
+    /// The words before the period.
+    pub(crate) const EVERY: &str = "runs every ";
+
     fn plain(text: impl Into<String>) -> Self {
         Self { head: text.into(), ..Self::default() }
     }
@@ -48,7 +53,9 @@ impl Statement {
             Some(StepEdit::Value(value)) => format!("\"{value}\""),
             _ => String::new(),
         };
-        format!("{}{argument}{}", self.head, self.tail)
+        let period =
+            self.period.map(|it| format!("{}{} s", Self::EVERY, describe::format_seconds(it)));
+        format!("{}{}{argument}{}", period.unwrap_or_default(), self.head, self.tail)
     }
 }
 
@@ -143,22 +150,19 @@ impl<'a> Printer<'a> {
     fn statement(&self, action: &Action, ops: &[usize]) -> Statement {
         let binding = if self.has_token { "token = " } else { "" };
         match action {
-            Action::Acquire { .. } => Statement::plain(format!("{binding}acquire()")),
-            Action::TryAcquire { .. } => {
-                let fallback = match self.settings.program[ops[0]].kind {
-                    OpKind::TryAcquire { on_failure: OnDenial::Continue } => "",
+            Action::Acquire { .. } | Action::TryAcquire { .. } => {
+                let call = match self.settings.program[ops[0]].kind {
+                    OpKind::TryAcquire { on_failure: OnDenial::Continue } => "try_acquire()",
                     OpKind::TryAcquire { on_failure: OnDenial::SkipRound(_) } => {
-                        " or skip this round"
+                        "try_acquire() or skip this round"
                     }
-                    _ => " or quit",
+                    OpKind::TryAcquire { .. } => "try_acquire() or quit",
+                    _ => "acquire()",
                 };
                 let can_skip_round = self.settings.program[..ops[0]].iter().any(
                     |op| matches!(op.kind, OpKind::AwaitRound(round) if ops[0] < round.end.into()),
                 );
-                Statement {
-                    can_skip_round,
-                    ..Statement::plain(format!("{binding}try_acquire(){fallback}"))
-                }
+                Statement { can_skip_round, ..Statement::plain(format!("{binding}{call}")) }
             }
             Action::Work(duration) => {
                 Statement::around("work(", StepEdit::Duration(*duration), ")")
@@ -195,13 +199,11 @@ impl<'a> Printer<'a> {
             Action::Release => Statement::plain("release()"),
             Action::Exit => Statement::plain("quit"),
             Action::Repeat { times, every, .. } => {
-                let pace =
-                    every.map(|every| format!(", every {} s", describe::format_seconds(every)));
-                Statement::around(
-                    "repeat ",
-                    StepEdit::Rounds(*times),
-                    &format!(" times{}:", pace.unwrap_or_default()),
-                )
+                let head = if every.is_some() { ", " } else { "repeat " };
+                Statement {
+                    period: *every,
+                    ..Statement::around(head, StepEdit::Rounds(*times), " times:")
+                }
             }
         }
     }

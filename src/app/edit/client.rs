@@ -31,7 +31,7 @@ fn new_client(scenario: &Scenario) -> Client {
         name: name.into(),
         identity: None,
         connects_to: model.connects_to.clone(),
-        starts: Some(last_start.unwrap_or(Instant::ZERO) + gap),
+        starts: model.period().is_none().then(|| last_start.unwrap_or(Instant::ZERO) + gap),
         clock: Clock::default(),
         lease: model.lease,
         steps,
@@ -92,7 +92,7 @@ fn model(scenario: &Scenario) -> Option<&Client> {
         |step: &Step| matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. });
     // Taking the lock counts for more than writing. The last of several equally good clients wins.
     scenario.clients.iter().max_by_key(|client| {
-        let takes_lock = client.steps.iter().any(acquires);
+        let takes_lock = client.job_steps().iter().any(acquires);
         let has_writes = !writes(&client.steps).is_empty();
         (takes_lock, has_writes)
     })

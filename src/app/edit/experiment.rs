@@ -30,6 +30,17 @@ impl Experiment {
         Self { is_on, toggle: ClientEdit::Switch { switch, edits } }
     }
 
+    /// Runs a client's program as a cron job. Returns `None` if it takes no lock.
+    pub(crate) fn schedule(scenario: &Scenario, client: usize) -> Option<Self> {
+        let client = Some(&scenario.clients[client]).filter(|client| takes_lock(client))?;
+        let is_on = client.period().is_some();
+        let [minute, hour, day] = [60, 3600, 24 * 3600].map(Duration::from_seconds);
+        let period =
+            [minute, hour].into_iter().find(|it| *it > scenario.longest_job()).unwrap_or(day);
+        let edit = ClientEdit::Schedule((!is_on).then_some(period));
+        Some(Self::new(ClientSwitch::Schedule, is_on, vec![edit]))
+    }
+
     /// Cancels a client's work at its own deadline. Returns `None` if it has no lease that expires.
     pub(crate) fn stop_before_expiry(shown: &ShownScenario, client: usize) -> Option<Self> {
         let settings = &shown.plan().clients[client];

@@ -172,6 +172,10 @@ fn make_room(
 
 /// Returns the slot for an operation at `at`, which is before the client starts.
 fn slot_before_start(client: &mut Client, at: Instant) -> Slot {
+    // A step before the repeat would take a cron job off the wall clock.
+    if client.period().is_some() {
+        return Slot::at(vec![0, 1]);
+    }
     let first_step = vec![0];
     let first_action = client.steps.first().map(|step| &step.action);
     // If the program begins by taking the lock, the operation comes right after that.

@@ -10,6 +10,7 @@ use leaseline_engine::scenario::{
     step_path,
 };
 use leaseline_engine::sim::id::StepId;
+use leaseline_engine::sim::time::Duration;
 
 use crate::app::direction::Direction;
 use crate::app::edit::operation::later_sibling;
@@ -172,6 +173,35 @@ pub(super) fn update(
     // Another number of rounds renumbers the steps after the loop.
     check_size(&scenario.clients[client])?;
     renumber(scenario, client, &before, |old| Some(old.to_vec()));
+    Ok(())
+}
+
+/// Makes a program a cron job of three rounds or, without a `period`, makes a cron job run once.
+pub(super) fn schedule(
+    scenario: &mut Scenario,
+    client: usize,
+    period: Option<Duration>,
+) -> Result<(), EditError> {
+    let before = scenario.clients[client].clone();
+    let program = &mut scenario.clients[client];
+    match (period, before.period()) {
+        (Some(period), None) => {
+            program.schedule(period, 3);
+            // A client that came up any later would miss the first tick.
+            program.starts = None;
+            check_size(program)?;
+            renumber(scenario, client, &before, |old| Some([&[0], old].concat()));
+        }
+        (None, Some(_)) => {
+            let round = before.job_steps();
+            program.steps.splice(..1, round.iter().cloned());
+            renumber(scenario, client, &before, |old| match old {
+                [0, inner @ ..] => Some(inner.to_vec()),
+                _ => Some(after_insertion(old, &[1], round.len() - 1)),
+            });
+        }
+        _ => {}
+    }
     Ok(())
 }
 

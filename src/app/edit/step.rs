@@ -27,6 +27,8 @@ pub(crate) enum ClientEdit {
     Move(StepPath, Direction),
     /// Removes a step, or a whole loop.
     Remove(StepPath),
+    /// Makes the program a cron job with this period, or makes a cron job run once.
+    Schedule(Option<Duration>),
     /// Changes the lease setting with this key.
     Lease(&'static str, ValueEdit),
     /// Flips a switch, which may take several changes.
@@ -38,6 +40,7 @@ pub(crate) enum ClientEdit {
 pub(crate) enum ClientSwitch {
     CheckFirst(MessageName),
     StartOver(MessageName),
+    Schedule,
     StopBeforeExpiry,
     UseWallClock,
 }
@@ -81,10 +84,14 @@ pub(crate) enum StepEdit {
     Target(ProcessName),
     /// The number of rounds of a loop.
     Rounds(u32),
+    /// The time between the rounds of a loop.
+    Period(Duration),
     /// The way a check is made.
     Method(CheckMethod),
-    /// The reaction to a failed check or lock request.
+    /// The reaction to a failed check.
     OnFailure(Option<Else>),
+    /// The kind of a lock request, with its reaction to a denial.
+    Request(Action),
     /// The reaction to a rejected write.
     OnRejection(WriteElse),
 }
@@ -117,7 +124,11 @@ impl ClientEdit {
     fn apply_to(&self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {
         match self {
             Self::Add(step) => {
-                let path = step.position(&outline(&scenario.clients[client].steps));
+                let program = &scenario.clients[client];
+                let mut path = step.position(&outline(program.job_steps()));
+                if program.period().is_some() {
+                    path.insert(0, 0);
+                }
                 step.insert(scenario, client, &path)
             }
             Self::Insert(path, step) => step.insert(scenario, client, path),
@@ -134,6 +145,7 @@ impl ClientEdit {
             }
             Self::Move(path, direction) => program::shift(scenario, client, path, *direction),
             Self::Remove(path) => program::remove_at(scenario, client, path.clone()),
+            Self::Schedule(period) => program::schedule(scenario, client, *period),
             Self::Lease(key, edit) => {
                 let path = Tab::Process(client).path(scenario).key("lease").key(key);
                 edit.apply(&path, scenario)
@@ -151,7 +163,7 @@ impl ClientEdit {
             Self::Change(..) => "Changed a step of",
             Self::Move(..) => "Moved a step of",
             Self::Remove(_) => "Removed a step from",
-            Self::Lease(..) | Self::Switch { .. } => "Changed the program of",
+            Self::Schedule(_) | Self::Lease(..) | Self::Switch { .. } => "Changed the program of",
         }
     }
 
@@ -205,9 +217,14 @@ impl StepEdit {
             (Self::Target(name), Action::Write(write)) => write.to = Some(name),
             (Self::Target(name), Action::Read { from, .. }) => *from = Some(name),
             (Self::Rounds(rounds), Action::Repeat { times, .. }) => *times = rounds,
+            (Self::Period(period), Action::Repeat { every, .. }) => *every = Some(period),
             (Self::Method(method), Action::Check(check)) => check.method = method,
             (Self::OnFailure(new), Action::Check(check)) => check.on_failure = new,
-            (Self::OnFailure(new), Action::TryAcquire { on_failure }) => *on_failure = new,
+            // A request that goes on waiting keeps its limits.
+            (Self::Request(Action::Acquire { .. }), Action::Acquire { .. }) => {}
+            (Self::Request(new), action @ (Action::Acquire { .. } | Action::TryAcquire { .. })) => {
+                *action = new
+            }
             (Self::OnRejection(new), Action::Write(write)) => write.on_failure = Some(new),
             _ => {}
         }

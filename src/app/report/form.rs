@@ -170,6 +170,8 @@ pub(crate) struct DesignForm {
     pub work: Work,
     /// The text of the work's duration.
     pub duration: String,
+    /// The text of a cron job's period. Empty for any other work.
+    pub every: String,
     /// The check that was chosen last. [`DesignForm::guard`] returns the check in effect.
     pub chosen_guard: TargetCheck,
     /// The changes from fixes that the form has no fields for.
@@ -213,6 +215,7 @@ impl Default for DesignForm {
             servers: String::new(),
             work: Work::Update,
             duration: Questionnaire::DEFAULT_DURATION.to_string(),
+            every: String::new(),
             chosen_guard: TargetCheck::None,
             extras: Extras::default(),
         }
@@ -222,6 +225,8 @@ impl Default for DesignForm {
 impl DesignForm {
     /// The label of the work's duration.
     pub(crate) const DURATION: &str = "It takes up to";
+    /// The label of a cron job's period.
+    pub(crate) const EVERY: &str = "Runs every";
     /// The label of the number of Redlock's servers.
     pub(crate) const SERVERS: &str = "Servers";
 
@@ -229,7 +234,7 @@ impl DesignForm {
     /// titles are not part of the design.
     pub(crate) fn describing(scenario: &Scenario) -> Option<Self> {
         let answers = Questionnaire::describing(scenario)?;
-        let Questionnaire { service, work, duration, guard, habits } = answers;
+        let Questionnaire { service, work, duration, every, guard, habits } = answers;
         let (lock, settings) = match &service.preset {
             // The form has no field for a TTL that overrides the library's.
             Some(_) if service.ttl.is_some() => return None,
@@ -244,6 +249,9 @@ impl DesignForm {
                 let text = |basic: Basic| match basic {
                     Basic::Ttl => service.ttl.map(|ttl| basic.format(ttl.to_value())),
                     Basic::Patience if habits.tries_once == Some(true) => Some("0s".to_owned()),
+                    Basic::Patience if habits.tries_once == Some(false) => {
+                        Some(basic.unlimited().to_owned())
+                    }
                     _ => habits.lease.get(basic.key()).map(|value| basic.format(value)),
                 };
                 let texts = Basic::ALL.map(|basic| text(basic).unwrap_or_default());
@@ -263,7 +271,8 @@ impl DesignForm {
         let ignored = service.preset.map(|library| library.ignored).unwrap_or_default();
         let extras = Extras { habits, check_settings: service.settings, ignored };
         let duration = duration.to_string();
-        Some(Self { lock, settings, servers, work, duration, chosen_guard: guard, extras })
+        let every = every.map(Duration::with_one_unit).unwrap_or_default();
+        Some(Self { lock, settings, servers, work, duration, every, chosen_guard: guard, extras })
     }
 
     /// Switches to another lock, with its default settings.
@@ -375,7 +384,14 @@ impl DesignForm {
             "" => Questionnaire::DEFAULT_DURATION,
             text => parse_duration_input(text).map_err(InvalidAnswer::at(Self::DURATION))?,
         };
-        Ok(Questionnaire { service, work: self.work, duration, guard, habits })
+        let every = match self.every.trim() {
+            "" => None,
+            text => Some(parse_duration_input(text).map_err(InvalidAnswer::at(Self::EVERY))?),
+        };
+        if every == Some(Duration::ZERO) {
+            return Err(InvalidAnswer::at(Self::EVERY)("must be more than 0, or empty".to_owned()));
+        }
+        Ok(Questionnaire { service, work: self.work, duration, every, guard, habits })
     }
 
     fn nodes(&self) -> Result<Vec<Node>, InvalidAnswer> {

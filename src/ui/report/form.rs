@@ -361,12 +361,21 @@ impl Fields {
         let set_duration = self.on_value(|form, text| form.duration = text);
         let duration =
             self.text(DesignForm::DURATION, &self.form.duration, Some("s"), default, set_duration);
+        let set_every = self.on_value(|form, text| form.every = text);
+        let every = self.text(
+            DesignForm::EVERY,
+            &self.form.every,
+            Some("s"),
+            "optional".to_owned(),
+            set_every,
+        );
         html! {
             <fieldset>
                 <legend>{ "What does the holder do?" }</legend>
                 <div class="work">
                     <div>{ for Work::ALL.into_iter().map(option) }</div>
                     { duration }
+                    { every }
                 </div>
             </fieldset>
         }

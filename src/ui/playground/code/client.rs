@@ -20,7 +20,7 @@ use leaseline_engine::sim::time::Duration;
 use yew::prelude::*;
 
 /// The shortest interval at which something can repeat.
-const MIN_INTERVAL: Duration = Duration::from_millis(1);
+pub(super) const MIN_INTERVAL: Duration = Duration::from_millis(1);
 
 /// Makes the edits of one client's tab.
 #[derive(Clone, PartialEq)]
@@ -136,7 +136,7 @@ pub(in crate::ui::playground) fn clock_offer(
                 <span>{ format!("Nothing depends on {name}’s clock yet.") }</span>
                 <button type="button" class="button" data-testid="use-clock"
                     onclick={click(dispatch, Command::Edit(edit))}>
-                    { "Stop before expiry, by this clock" }
+                    { "Time its lease by this clock" }
                 </button>
             </p>
         })
@@ -150,11 +150,14 @@ pub(super) struct RulesProps {
     pub lines: Vec<RuleLine>,
     /// `None` if the code is read-only.
     pub editor: Option<ClientEditor>,
+    pub schedule: Option<Experiment>,
     pub stop_before_expiry: Option<Experiment>,
 }
 
 /// Renders the lines below a client's steps.
-pub(super) fn rules(RulesProps { lines, editor, stop_before_expiry }: &RulesProps) -> Html {
+pub(super) fn rules(
+    RulesProps { lines, editor, schedule, stop_before_expiry }: &RulesProps,
+) -> Html {
     let code = |line: &RuleLine| match (editor, line.setting) {
         (Some(editor), Some(setting)) => {
             html! { <>{ &line.head }{ editor.setting(setting) }{ &line.tail }</> }
@@ -183,6 +186,9 @@ pub(super) fn rules(RulesProps { lines, editor, stop_before_expiry }: &RulesProp
     };
     html! {
         <ul class="code-lines rules" aria-label="Rules" data-testid="rules">
+            if let Some((editor, schedule)) = editor.as_ref().zip(schedule.clone()) {
+                <li>{ editor.switch("Run on a schedule (cron)", "schedule", schedule) }</li>
+            }
             { for lines.iter().map(item) }
         </ul>
     }

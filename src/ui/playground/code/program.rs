@@ -128,6 +128,7 @@ fn line(props: &LineProps) -> Html {
                     <code translate="no">
                         { indent }
                         if can_edit {
+                            { step::period(props) }
                             { &statement.head }{ step::argument(props) }{ &statement.tail }
                         } else {
                             { statement.text() }

@@ -1,11 +1,12 @@
 //! The inputs of one step: its argument in the line of code, and the options below that line.
 
 use super::program::{LineProps, OpenLine};
-use crate::app::code::checks_owner;
+use crate::app::code::{Statement, checks_owner};
 use crate::app::command::Command;
 use crate::app::direction::Direction;
 use crate::app::edit::program::{destination, step_at};
 use crate::app::edit::{ClientEdit, Edit, StepEdit, ValueEdit};
+use crate::ui::playground::code::client::MIN_INTERVAL;
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use crate::web;
@@ -27,6 +28,16 @@ impl LineProps {
         let change = self.change();
         self.editor.dispatch.reform(move |choice| Command::Edit(change(argument(choice))))
     }
+}
+
+/// Renders the start of a timed loop's line, with the input for its period.
+pub(super) fn period(line: &LineProps) -> Option<Html> {
+    let dispatch = &line.editor.dispatch;
+    let field = TimeField::new("Runs every", "step-period", Some(line.statement.period?));
+    let change = line.change();
+    let preview = dispatch.reform(move |new| Command::Preview(change(StepEdit::Period(new))));
+    let input = time_field(TimeField { min: MIN_INTERVAL, ..field }, preview, dispatch);
+    Some(html! { <>{ Statement::EVERY }{ input }</> })
 }
 
 /// Renders the input within a line of code.
@@ -94,7 +105,9 @@ pub(super) fn options(line: &LineProps) -> Html {
             );
             html! { <>{ method }{ failure_menu(line, check.on_failure) }</> }
         }
-        Some(Action::TryAcquire { on_failure }) => failure_menu(line, *on_failure),
+        Some(request @ (Action::Acquire { .. } | Action::TryAcquire { .. })) => {
+            request_menu(line, request)
+        }
         Some(Action::Release) => owner_menu(line),
         Some(Action::Read { from, .. }) => resource_menu(line, from.as_ref()),
         Some(Action::Write(write)) => write_options(line, write),
@@ -140,21 +153,36 @@ pub(super) fn options(line: &LineProps) -> Html {
 }
 
 fn failure_menu(line: &LineProps, current: Option<Else>) -> Html {
+    let name = |reaction| match reaction {
+        Else::Exit if line.statement.starts_over => "start over".to_owned(),
+        Else::Exit => "quit".to_owned(),
+        Else::Continue => "carry on".to_owned(),
+    };
+    let choose = line.on_choice(|reaction| StepEdit::OnFailure(Some(reaction)));
+    keyword_menu("If the answer is no", "step-else", current.unwrap_or(Else::Exit), name, choose)
+}
+
+fn request_menu(line: &LineProps, request: &Action) -> Html {
+    const WAIT: &str = "wait";
+    // Skipping has no keyword: it is what a `try_acquire` without `else` does in a timed loop.
     const SKIP: &str = "skip";
-    let exit = if line.statement.starts_over { "start over" } else { "quit" };
-    let mut choices = vec![
-        Choice::new(Else::Exit.as_keyword(), exit),
-        Choice::new(Else::Continue.as_keyword(), "carry on"),
-    ];
-    let mut default = Else::Exit.as_keyword();
-    if line.statement.can_skip_round {
-        choices.insert(0, Choice::new(SKIP, "skip this round"));
-        default = SKIP;
-    }
-    // Skipping has no keyword: it is what a step without `else` does.
-    let choose = line.on_choice(|choice: String| StepEdit::OnFailure(Else::from_keyword(&choice)));
-    let current = current.map_or(default, Else::as_keyword);
-    menu("If the answer is no", "step-else", current, choices, choose)
+    let can_skip = line.statement.can_skip_round;
+    let mut choices = vec![Choice::new(WAIT, "wait for it")];
+    choices.extend(can_skip.then(|| Choice::new(SKIP, "skip this round")));
+    choices.push(Choice::new(Else::Exit.as_keyword(), "quit"));
+    choices.push(Choice::new(Else::Continue.as_keyword(), "carry on"));
+    let current = match request {
+        Action::TryAcquire { on_failure: None } if can_skip => SKIP,
+        Action::TryAcquire { on_failure } => on_failure.unwrap_or(Else::Exit).as_keyword(),
+        _ => WAIT,
+    };
+    let choose = line.on_choice(|choice: String| {
+        StepEdit::Request(match choice.as_str() {
+            WAIT => Action::Acquire { retry_every: None, give_up_after: None },
+            other => Action::TryAcquire { on_failure: Else::from_keyword(other) },
+        })
+    });
+    menu("If the lock is taken", "step-else", current, choices, choose)
 }
 
 fn owner_menu(line: &LineProps) -> Html {

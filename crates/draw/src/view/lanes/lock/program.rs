@@ -3,6 +3,7 @@
 //! Consecutive steps that look alike merge into one *stretch* of the line. Checks of the lease,
 //! deadlines and exits are marks on top of it.
 
+use leaseline_engine::model::client::{OpKind, TimedRound};
 use leaseline_engine::sim::id::{ProcessId, RecordId};
 use leaseline_engine::sim::protocol::{
     BeliefEnd, CountedFrom, ExitCause, GrantEnd, LossSignal, Note, RequestKind, RoundSkip,
@@ -69,8 +70,55 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     pause::draw(canvas, client, track.pause);
     let stretches = draw_steps(canvas, track);
     draw_activity(canvas, track, &stretches);
+    draw_ticks(canvas, track);
     draw_events(canvas, track);
     draw_local_reads(canvas, track);
+}
+
+/// Draws a notch above the line at each tick of a cron job. It is hollow if the client skipped the
+/// round, and joined to the start of a round that came late.
+fn draw_ticks(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    let Canvas { run, frame, history, .. } = *canvas;
+    let own = &history.clients[track.client.index()];
+    let appearance = Appearance::for_client(track.client);
+    for (index, op) in run.plan.clients[track.client.index()].program.iter().enumerate() {
+        let OpKind::AwaitRound(TimedRound { tick: Some(tick), end, .. }) = op.kind else {
+            continue;
+        };
+        if !frame.shows(tick.at) {
+            continue;
+        }
+        let is_denial = |entry: &ClientNote| matches!(entry.note, Note::RoundSkipped { round, cause: RoundSkip::Denied, .. } if round == tick.round);
+        let start = own.steps.iter().find(|it| (index..end.into()).contains(&it.step.index()));
+        let has_run = start.is_some() && !own.notes.iter().any(is_denial);
+
+        // The notch of a tick within a pause sits on the pause's block.
+        let is_paused = history.pauses_of(track.client).any(|it| it.range.contains(tick.at));
+        let tip =
+            frame.point(tick.at, if is_paused { track.pause.start } else { track.line - px(3) });
+        let top = tip.y - px(7);
+        let corners =
+            vec![tip, Point::new(tip.x - px(4), top), Point::new(tip.x + px(4), top), tip];
+        let class = if has_run { appearance.solid() } else { appearance.stroke().with("m") };
+        let mut shapes = vec![Shape::polyline(corners, class)];
+        let delay = TimeRange::new(tick.at, start.map_or(tick.at, |it| it.at.max(tick.at)));
+        if frame.distance(delay.from, delay.to) >= size::MIN_SLANT && frame.shows(delay.to) {
+            let path = vec![
+                Point::new(tip.x, top),
+                frame.point(delay.to, top),
+                frame.point(delay.to, track.line),
+            ];
+            shapes.push(Shape::polyline(path, appearance.stroke().with("m")));
+            canvas.reserve(delay, Span::around(top, px(2)));
+        }
+        canvas.placer.block(Area::around(Point::new(tip.x, top + px(4)), px(4)));
+
+        let name = canvas.info.name(track.client);
+        let fate = if has_run { "" } else { ", which it skips" };
+        let title =
+            format!("{}: {name}’s tick for round {}{fate}", frame.time(tick.at), tick.round);
+        canvas.add(Depth::Marks, Figure::new(shapes).test_id("tick").title(title));
+    }
 }
 
 /// Marks the reads that a client answers itself. Labels the first of each series of fresh or
