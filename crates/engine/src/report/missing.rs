@@ -144,6 +144,15 @@ impl MissingWrites {
     pub(super) fn includes(&self, write: WriteStep) -> bool {
         self.client == write.client && self.numbers.contains(&write.n)
     }
+
+    /// Returns whether the client never got the lock for these writes.
+    pub(super) fn lacked_lock(&self) -> bool {
+        let was_denied = matches!(
+            self.stop,
+            Some(Stop::GaveUpWaiting(_) | Stop::NotGranted { .. } | Stop::Blocked { .. })
+        );
+        was_denied || self.fate == Fate::NotItsTurn
+    }
 }
 
 impl Fate {

@@ -11,9 +11,10 @@ use crate::report::outcome::{Omission, Outcome, Requests};
 use crate::report::raft::RaftFacts;
 use crate::report::subject::Subject;
 use crate::report::table::{Intent, Row, Status, Table};
-use crate::report::tally::{Count, Failure, PieceState, Stage, Tally};
+use crate::report::tally::{Count, PieceState, Stage, Tally};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{self, LossSignal, Note};
+use crate::trace::WriteStep;
 use crate::trace::history::Operation;
 use crate::verdict::{FindingId, Severity, Verdict};
 
@@ -167,9 +168,15 @@ impl<'a> Summarizer<'a> {
     /// Returns the different reasons for work that is not done, beginning with the main failure's.
     fn reasons_for_count(self, hindrance: Option<&MainHindrance>) -> Vec<Counted<'a>> {
         if let Some(MainHindrance { kind: kind @ Hindrance::Wait(wait), range, .. }) = hindrance {
-            let was_kept_out =
-                |it: Failure| it.stage <= Stage::NoLock && (range.from..=range.to).contains(&it.at);
-            if wait.duration.is_none() || self.tally.failures().any(was_kept_out) {
+            let was_kept_out = |writes: &MissingWrites| {
+                let mut steps =
+                    writes.numbers.iter().map(|&n| WriteStep { client: writes.client, n });
+                writes.lacked_lock()
+                    && (range.from..=range.to).contains(&writes.at)
+                    && steps
+                        .any(|step| self.tally.piece(step).is_some_and(|it| it.failure().is_some()))
+            };
+            if wait.duration.is_none() || self.missing.iter().any(was_kept_out) {
                 return vec![Outcome::Hindered(*kind).into()];
             }
         }

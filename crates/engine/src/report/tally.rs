@@ -247,10 +247,7 @@ impl Facts<'_> {
                 (Fate::InFlight | Fate::NotSentYet, _) => None,
                 (_, Some(Stop::StoodBy(_))) if self.may_continue(client) => None,
                 (Fate::NotItsTurn, _) => Some(Stage::NotItsTurn),
-                (
-                    _,
-                    Some(Stop::GaveUpWaiting(_) | Stop::NotGranted { .. } | Stop::Blocked { .. }),
-                ) => Some(Stage::NoLock),
+                _ if writes.lacked_lock() => Some(Stage::NoLock),
                 (_, Some(Stop::MissedTick)) => Some(Stage::MissedTick),
                 (_, Some(_)) => Some(Stage::Stopped),
                 (_, None) => Some(Stage::Dropped),

@@ -106,7 +106,7 @@ fn drafts(
         return drafts;
     };
 
-    // The reason stays, so everything else gives way.
+    // The reason stays, so everything but a rejection gives way.
     for version in hindrance.abridgments() {
         let reason = version
             .reason(run_info, history)
@@ -115,6 +115,7 @@ fn drafts(
         let starts = match summary.outcome {
             Outcome::Hindered(_) => vec![vec![own]],
             _ if is_outcome => vec![vec![outcome.clone()], vec![own]],
+            _ if is_rejection => vec![vec![outcome.clone(), own]],
             _ => vec![vec![outcome.clone(), own.clone()], vec![own]],
         };
         drafts.extend(
