@@ -291,7 +291,7 @@ impl<'a> Picture<'a> {
 
     /// Returns whether any label contains any of `words`.
     fn mentions(&self, words: &[&str]) -> bool {
-        self.scene.labels().any(|label| words.iter().any(|word| label.text.contains(word)))
+        self.scene.labels().any(|label| words.iter().any(|word| label.whole_text().contains(word)))
     }
 
     /// Returns the center of an operation's mark.
