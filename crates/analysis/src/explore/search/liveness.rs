@@ -76,16 +76,19 @@ pub(crate) fn find_blocked(original: &Injector) -> Option<Blocked> {
 
 /// Returns the writers of a run without faults, if every one of their writes was rejected.
 pub(crate) fn all_rejected(fault_free: &Injector, run: &RunSummary) -> Option<Blocked> {
-    let is_blocked = fault_free.strategy.checks_progress
-        && !run.rejected.is_empty()
-        && !run.has_accepted_write
-        && !run.is_truncated;
+    if !fault_free.strategy.checks_progress || run.rejected.is_empty() {
+        return None;
+    }
+    // The scenario's `until` must not decide whether a client that waits gets to write.
+    let schedule = Scenario { until: None, ..fault_free.scenario.clone() };
+    let run = Runner::default().run(&mut Injector::new(schedule.clone()).ok()?, &[]);
+    let is_blocked = !run.rejected.is_empty() && !run.has_accepted_write && !run.is_truncated;
     is_blocked.then(|| Blocked {
         starved: PendingGoals { write: run.rejected, ..PendingGoals::default() },
         after_crash_of: None,
         is_second_instance: false,
         follows_cleanup: false,
-        schedule: Scenario { until: None, ..fault_free.scenario.clone() },
+        schedule,
     })
 }
 
