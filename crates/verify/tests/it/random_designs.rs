@@ -44,7 +44,7 @@ fn protected_does_not_depend_on_timing_copies_or_the_search() {
 fn the_monitors_report_all_the_damage_that_the_oracle_sees() {
     const SCHEDULES_PER_DESIGN: usize = 30;
     let mut seen = BTreeSet::new();
-    for seed in 0..80 {
+    for seed in 0..160 {
         seen.extend(
             check_monitors(seed, SCHEDULES_PER_DESIGN)
                 .unwrap_or_else(|failure| panic!("{failure}")),

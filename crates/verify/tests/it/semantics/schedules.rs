@@ -235,7 +235,7 @@ fn after_a_crash_the_job_resumes_at_the_first_tick_after_the_expiry() {
     assert_eq!(runs(&crash("8s")).0, [0, 10, 20, 30]);
     assert_eq!(runs(&crash("15s")).0, [0, 20, 30]);
     for (ttl, failover) in
-        [("8s", "10 s (1 round)"), ("10s", "20 s (2 rounds)"), ("15s", "20 s (2 rounds)")]
+        [("8s", "10.0 s (1 round)"), ("10s", "20.0 s (2 rounds)"), ("15s", "20.0 s (2 rounds)")]
     {
         let figures = availability::measure(&parse(&crash(ttl))).unwrap().figures;
         assert_eq!(plain(&figures[0].text()), format!("up to {failover}"));
