@@ -51,7 +51,7 @@ pub(crate) enum Effect<P, N> {
     Exit,
     /// Tells the kernel that the last thread has ended, so that pauses and shutdowns have no effect.
     Halt,
-    /// Pauses the process.
+    /// Pauses the process. Several of these in one batch of effects follow one another.
     StartPause {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
         pause: u16,

@@ -49,6 +49,11 @@ pub(crate) enum Event {
     PauseEnd {
         pause: u16,
     },
+    /// A pause starts, because those before it that follow the same step are over.
+    NextPause {
+        pause: u16,
+        incarnation: u16,
+    },
     FaultEnd {
         fault: u16,
     },

@@ -91,12 +91,6 @@ impl PauseSetup {
     pub(super) fn is_like(&self, other: &Self) -> bool {
         *self == Self { at: self.at, duration: self.duration, ..*other }
     }
-
-    /// Returns whether this pause starts during a like one that has a fixed time, or at its end.
-    pub(super) fn continues(&self, earlier: &Self) -> bool {
-        let (Some(at), Some(earlier_at)) = (self.at, earlier.at) else { return false };
-        earlier_at < at && at <= earlier_at + earlier.duration && self.is_like(earlier)
-    }
 }
 
 fn are_same_links(links: &[Hop], others: &[Hop]) -> bool {

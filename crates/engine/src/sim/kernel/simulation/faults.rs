@@ -6,7 +6,14 @@ use crate::sim::kernel::union::FaultUnion;
 use crate::sim::kernel::{
     FaultKind, Kernel, KernelRecordKind, Observer, PauseSetup, Setup, Thread, Wake, When,
 };
-use crate::sim::time::{Instant, Offset};
+use crate::sim::time::{Duration, Instant, Offset};
+
+/// The time for which the pauses after one step stop each thread.
+#[derive(Default)]
+pub(super) struct PinnedTime {
+    worker: Duration,
+    renewer: Duration,
+}
 
 impl<P: Copy> Kernel<P> {
     pub(super) fn start_pause<N: Copy, O: Observer<P, N>>(
@@ -30,16 +37,34 @@ impl<P: Copy> Kernel<P> {
         self.reschedule_cpu_timers(process);
     }
 
+    /// Starts a pause that follows a step, or queues it behind the others that follow that step.
+    /// `ahead` is their total length so far.
+    pub(super) fn start_pinned_pause<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        pause: u16,
+        ahead: &mut PinnedTime,
+        observer: &mut O,
+    ) {
+        let PauseSetup { process, duration, scope, .. } = setup.pauses[usize::from(pause)];
+        let ahead = if scope == Thread::Renewer { &mut ahead.renewer } else { &mut ahead.worker };
+        if *ahead == Duration::ZERO {
+            self.start_pause(setup, pause, observer);
+        } else {
+            // This class precedes the deferred events, so the process does nothing in between.
+            let incarnation = self.processes[process.index()].incarnation;
+            let event = Event::NextPause { pause, incarnation };
+            self.queue.push(self.now + *ahead, Class::Resume, event);
+        }
+        *ahead += duration;
+    }
+
     fn can_start_pause(&self, setup: &Setup, pause: u16) -> bool {
         let spec = &setup.pauses[usize::from(pause)];
         let state = &self.processes[spec.process.index()];
         // Only its machine can be paused while a process is down.
         let has_target = !state.is_halted && (!state.is_down || spec.survives_crash);
-        // What has ended a pause, or kept it from starting, does so for the rest of its union.
-        let mut active = self.active_pauses.iter().map(|it| &setup.pauses[usize::from(*it)]);
-        let is_union_over = setup.pauses.iter().any(|earlier| spec.continues(earlier))
-            && !active.any(|other| other.is_like(spec));
-        has_target && !is_union_over && !self.active_pauses.contains(&pause)
+        has_target && !self.active_pauses.contains(&pause)
     }
 
     /// Starts the like pauses that are due at the end of `ending`, so that the process cannot run

@@ -243,6 +243,13 @@ impl<P: Copy> Kernel<P> {
                 self.start_pause(setup, pause, observer);
                 None
             }
+            Event::NextPause { pause, incarnation } => {
+                let process = setup.pauses[usize::from(pause)].process;
+                if self.processes[process.index()].incarnation == incarnation {
+                    self.start_pause(setup, pause, observer);
+                }
+                None
+            }
             Event::PauseEnd { pause } => {
                 self.start_touching_pauses(setup, pause, observer);
                 self.end_pause(setup, pause, observer);
@@ -290,6 +297,7 @@ impl<P: Copy> Kernel<P> {
         effects: &mut Vec<Effect<P, N>>,
         observer: &mut O,
     ) {
+        let mut pinned_time = faults::PinnedTime::default();
         for effect in effects.iter() {
             match *effect {
                 Effect::Note(ref note) => {
@@ -338,7 +346,7 @@ impl<P: Copy> Kernel<P> {
                     state.is_halted = !state.is_down;
                 }
                 Effect::StartPause { pause } => {
-                    self.start_pause(setup, pause, observer);
+                    self.start_pinned_pause(setup, pause, &mut pinned_time, observer);
                     // Keep the next step from inheriting a deferred event's original time.
                     self.current_event = None;
                 }
