@@ -88,11 +88,9 @@ impl<'a> Input<'a> {
         [(None, &self.document.scenario)].into_iter().chain(variants)
     }
 
-    /// Runs one of the document's scenarios, and warns about faults that matched no message.
+    /// Runs one of the document's scenarios, and finds the causes of its outcome.
     pub(crate) fn run(&self, scenario: &Scenario) -> Result<Run> {
-        let mut run = scenario.explain().map_err(|errors| self.invalid(&errors))?;
-        run.warnings.extend(leaseline_engine::run::unmatched_faults(&run.plan, &run.trace));
-        Ok(run)
+        scenario.explain().map_err(|errors| self.invalid(&errors))
     }
 
     /// Returns the title for a picture or table, including the variant's name.

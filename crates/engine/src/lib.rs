@@ -25,7 +25,7 @@ pub mod verdict;
 
 pub use report::{
     Cause, CauseKind, Event, Fate, Finding, Headline, MissingWrites, Overlap, Report, Warning,
-    table,
+    WarningKind, table,
 };
 pub use run::{Mismatch, Run};
 pub use scenario::{

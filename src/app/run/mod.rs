@@ -120,8 +120,7 @@ impl ShownScenario {
     /// Returns the run, simulating it on first use.
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
-            let mut run = self.plan.clone().run();
-            run.warnings.clone_from(&self.warnings);
+            let run = self.plan.clone().run_with_warnings(self.warnings.clone());
             Shared::new(with_causes(run, &self.scenario).into())
         })
     }

@@ -17,7 +17,7 @@ use crate::cause::faults::{Occurrence, OccurrenceKind};
 use crate::cause::rerun::Reruns;
 use leaseline_engine::check::RawFinding;
 use leaseline_engine::report::evidence::Proof;
-use leaseline_engine::report::{Cause, CauseKind, Warning, main_causes};
+use leaseline_engine::report::{Cause, CauseKind, main_causes};
 use leaseline_engine::run::Run;
 use leaseline_engine::scenario::Scenario;
 use leaseline_engine::sim::id::RecordId;
@@ -48,15 +48,12 @@ pub fn blamed_setting(run: &Run) -> Option<BlamedSetting> {
 }
 
 /// Fills in the report's causes, and gives the most telling cause as the headline's
-/// reason. Warns about each fault that never happened. `scenario` must be the scenario that
-/// produced `run`.
+/// reason. `scenario` must be the scenario that produced `run`.
 #[must_use]
 pub fn with_causes(mut run: Run, scenario: &Scenario) -> Run {
     // Removing a fault must not move the default end of the run.
     let scenario = &Scenario { until: Some(run.plan.until()), ..scenario.clone() };
     let faults = faults::suspects(scenario, &run);
-    let unused = faults.iter().filter(|fault| !fault.has_started());
-    run.warnings.extend(unused.filter_map(Suspect::warning));
     let problem = run.report.problem();
     let misses_writes = !run.report.missed_writes().is_empty();
     if problem.is_none() && !misses_writes {
@@ -118,14 +115,6 @@ impl Suspect {
 
     fn has_started(&self) -> bool {
         self.occurrence.as_ref().is_none_or(|occurrence| occurrence.has_started)
-    }
-
-    /// Returns the warning about a pause that never started. Other faults have one from the
-    /// compiler, or from [`unmatched_faults`](leaseline_engine::run::unmatched_faults).
-    fn warning(&self) -> Option<Warning> {
-        self.occurrence.as_ref().filter(|occurrence| occurrence.kind == OccurrenceKind::Pause)?;
-        let message = "has no effect: the pause does not happen in this run".to_owned();
-        Some(Warning { path: self.cause.path.clone(), message })
     }
 
     /// Returns whether it happens to a client or to the network, rather than to a clock, the lock

@@ -39,5 +39,5 @@ pub use story::{Event, story};
 pub use subject::Focus;
 pub use tally::{Failure, Piece, PieceState, Stage, Tally};
 pub use wait::{IdleWaiter, Wait, WaitPart, WaitState};
-pub use warning::Warning;
+pub use warning::{Warning, WarningKind};
 pub use wording::{Cells, Harm, Headline};

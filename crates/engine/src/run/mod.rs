@@ -12,10 +12,11 @@ mod extension;
 mod outcome;
 mod plan;
 mod simulate;
+mod unused;
 
 pub use compare::{Mismatch, compare};
 pub use compile::service_fault;
-pub use compile::{Compiled, compile, unmatched_faults};
+pub use compile::{Compiled, compile};
 pub use coordinator::Coordinator;
 pub use extension::Extent;
 pub use outcome::write_outcome;
@@ -94,13 +95,20 @@ impl Scenario {
     /// ```
     pub fn run(&self) -> Result<Run, Errors> {
         let Compiled { plan, warnings, simulated_records } = compile(self)?;
-        let mut run = Run { warnings, ..plan.run() };
+        let mut run = plan.run_with_warnings(warnings);
         run.simulated_records += simulated_records;
         Ok(run)
     }
 }
 
 impl Plan {
+    /// Like [`Self::run`]. Adds to the compiler's `warnings` those that only the run can tell.
+    pub fn run_with_warnings(self, mut warnings: Vec<Warning>) -> Run {
+        let run = self.run();
+        warnings.extend(run.unused_faults());
+        Run { warnings, ..run }
+    }
+
     /// Simulates the plan and checks the result.
     pub fn run(self) -> Run {
         let mut simulator = Simulator::default();

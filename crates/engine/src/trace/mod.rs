@@ -298,6 +298,8 @@ pub struct SlowLink {
 /// A fault of one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MessageFaultInfo {
+    /// The index in the scenario's list of all faults.
+    pub(crate) index: usize,
     /// The affected message.
     pub message: MessageName,
     /// What happens to it.

@@ -195,3 +195,21 @@ pub fn random_lock_design(seed: u64) -> Scenario {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Validity;
+
+    /// The generators try again after an invalid file, which would hide a rule that rejects too much.
+    #[test]
+    fn most_generated_runs_are_valid() {
+        for generate in [booking, crowd] {
+            let mut validity = Validity::default();
+            for seed in 0..500 {
+                validity.keep(Document::from_value(generate(&mut Rng::with_seed(seed))));
+            }
+            validity.assert_at_most(15);
+        }
+    }
+}

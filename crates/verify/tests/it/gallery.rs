@@ -3,8 +3,9 @@
 use leaseline_analysis::explore::without_faults;
 use leaseline_course::gallery::gallery;
 use leaseline_engine::Run;
+use leaseline_engine::WarningKind;
 use leaseline_engine::model::resource::Check;
-use leaseline_engine::run::{compare, compile, unmatched_faults, write_outcome};
+use leaseline_engine::run::{compare, compile, write_outcome};
 use leaseline_engine::scenario::{Document, Expectation, PauseStart, Scenario};
 use leaseline_engine::sim::protocol::Outcome::Accepted;
 use leaseline_engine::sim::time::{Duration, Instant};
@@ -16,10 +17,11 @@ use leaseline_verify::fixtures::{
 
 /// Returns the differences between the run of a scenario and its expectation.
 pub(crate) fn differences(scenario: &Scenario, expect: Option<&Expectation>) -> Vec<String> {
-    let Run { plan, trace, report, .. } = scenario.run().expect("a valid scenario");
+    let Run { plan, report, warnings, .. } = scenario.run().expect("a valid scenario");
     let mismatches = compare(expect.expect("an `expect` block"), &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
-    differences.extend(unmatched_faults(&plan, &trace).iter().map(ToString::to_string));
+    let unused = warnings.iter().filter(|warning| warning.kind == WarningKind::UnusedFault);
+    differences.extend(unused.map(ToString::to_string));
     differences
 }
 

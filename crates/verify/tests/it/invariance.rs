@@ -4,19 +4,19 @@
 use fastrand::Rng;
 use leaseline_analysis::explore::{Budget, Options, is_covered, without_faults};
 use leaseline_engine::model::service::FaultEffect;
-use leaseline_engine::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
+use leaseline_engine::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print, step_names};
 use leaseline_engine::sim::id::{FencingToken, ProcessId};
 use leaseline_engine::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUntil, Ttl};
 use leaseline_engine::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline_engine::trace::RecordKind;
 use leaseline_engine::trace::history::Message;
 use leaseline_engine::verdict::FindingId;
-use leaseline_engine::{Document, Rating, Run, Scenario};
-use leaseline_verify::cases;
+use leaseline_engine::{Document, Rating, Run, Scenario, WarningKind};
 use leaseline_verify::fixtures::explore_until_known;
 use leaseline_verify::fixtures::parse;
 use leaseline_verify::random::{self, Coordinator};
 use leaseline_verify::reasons::{crowded_run, random_run};
+use leaseline_verify::{Validity, cases};
 use serde_json::{Value, json};
 
 use crate::laws::services;
@@ -79,7 +79,7 @@ fn rating(scenario: &Scenario) -> Rating {
 }
 
 /// Returns a scenario with a fixed end that uses `service`, or any Raft group if that is `None`.
-fn generate(rng: &mut Rng, service: Option<&Value>) -> Scenario {
+fn generate(rng: &mut Rng, service: Option<&Value>, validity: &mut Validity) -> Scenario {
     // Some lock services reject some settings and faults.
     loop {
         let choices: Vec<_> = (0..500).map(|_| rng.u32(..)).collect();
@@ -92,7 +92,9 @@ fn generate(rng: &mut Rng, service: Option<&Value>) -> Scenario {
             file["service"] = service.clone();
             file["until"] = json!("90s");
         }
-        let Ok(Document { mut scenario, .. }) = Document::from_value(file) else { continue };
+        let Some(Document { mut scenario, .. }) = validity.keep(Document::from_value(file)) else {
+            continue;
+        };
         let history = run(&scenario).report.history;
         // The limit counts records, and each change below adds some.
         if history.messages.len() < 5_000 && !history.is_truncated {
@@ -109,10 +111,14 @@ fn check_law(change: impl Fn(&mut Rng, &mut Scenario) -> Vec<Scenario>) {
     let coordinators: Vec<_> = services.iter().map(Some).chain([None]).collect();
     let count = cases::<usize>(10) * coordinators.len();
     let mut compared = 0;
+    let mut originals = Validity::default();
+    let mut changes = Validity::default();
     for (seed, coordinator) in coordinators.iter().cycle().take(count).enumerate() {
         let rng = &mut Rng::with_seed(seed as u64);
-        let mut scenario = generate(rng, *coordinator);
-        let copies = change(rng, &mut scenario);
+        let mut scenario = generate(rng, *coordinator, &mut originals);
+        let mut copies = change(rng, &mut scenario);
+        // For example, a Raft client cannot restart, and several throttles have a limit on their slices.
+        copies.retain(|copy| changes.keep(Document::from_value(print(copy))).is_some());
         let expected = Outcomes::of(&run(&scenario));
         for (index, copy) in copies.iter().enumerate() {
             let context = || format!("seed {seed}\n{}\n{}", json!(scenario), json!(copy));
@@ -126,6 +132,8 @@ fn check_law(change: impl Fn(&mut Rng, &mut Scenario) -> Vec<Scenario>) {
         compared += copies.len();
     }
     assert!(compared > count / 5, "only {compared} copies were compared");
+    originals.assert_at_most(20);
+    changes.assert_at_most(5);
 }
 
 /// Returns a duration of up to `max_millis`. Half are short, so that they fall within an exchange.
@@ -214,8 +222,7 @@ fn a_split_fault_acts_as_its_union() {
             });
             let mut copy = scenario.clone();
             copy.faults.splice(index..=index, parts);
-            // A client of a Raft group cannot restart, so its crash has no parts.
-            copies.extend(copy.run().is_ok().then_some(copy));
+            copies.push(copy);
         }
         copies
     });
@@ -224,8 +231,13 @@ fn a_split_fault_acts_as_its_union() {
 #[test]
 fn a_split_pause_acts_as_its_union() {
     check_law(|rng, scenario| {
+        let history = run(scenario).report.history;
         let mut copies = Vec::new();
         for (client, Client { pauses, .. }) in scenario.clients.iter().enumerate() {
+            // The exception: a pause dies with its process, but a later part can catch the next one.
+            if history.outages_of(ProcessId(client as u8)).any(|outage| outage.has_ended) {
+                continue;
+            }
             for (index, whole) in pauses.iter().enumerate() {
                 let Some(start) = whole.start.at() else { continue };
                 let parts =
@@ -238,8 +250,7 @@ fn a_split_pause_acts_as_its_union() {
                     });
                 let mut copy = scenario.clone();
                 copy.clients[client].pauses.splice(index..=index, parts);
-                // Several throttles have a limit on their slices.
-                copies.extend(copy.run().is_ok().then_some(copy));
+                copies.push(copy);
             }
         }
         copies
@@ -247,7 +258,26 @@ fn a_split_pause_acts_as_its_union() {
 }
 
 #[test]
-fn a_fault_after_an_exit_changes_nothing() {
+fn two_pauses_after_one_step_act_as_their_sum() {
+    check_law(|rng, scenario| {
+        let client = rng.usize(..scenario.clients.len());
+        let names = step_names(&scenario.clients[client]).into_iter().flatten();
+        let Some(step) = rng.choice(Vec::from_iter(names)) else { return Vec::new() };
+        let pause = |duration| Pause {
+            start: PauseStart::After(step.clone()),
+            duration,
+            ..Pause::default()
+        };
+        let parts = [(); 3].map(|()| duration(rng, 8_000));
+        let mut copy = scenario.clone();
+        copy.clients[client].pauses.extend(parts.map(pause));
+        scenario.clients[client].pauses.push(pause(parts[0] + parts[1] + parts[2]));
+        vec![copy]
+    });
+}
+
+#[test]
+fn a_pause_or_shutdown_after_an_exit_changes_nothing() {
     check_law(|rng, scenario| {
         let original = run(scenario);
         let mut copies = Vec::new();
@@ -322,10 +352,7 @@ fn an_ignored_setting_changes_nothing() {
         }
         let warnings: Vec<_> = run(scenario).warnings;
         let is_ignored = |path: String| {
-            let mut own = warnings.iter().filter(|it| it.path == path);
-            own.any(|it| {
-                it.message.contains("has no effect") || it.message.contains("not supported")
-            })
+            warnings.iter().any(|it| it.path == path && it.kind == WarningKind::IgnoredSetting)
         };
 
         let mut copies = Vec::new();
@@ -341,8 +368,6 @@ fn an_ignored_setting_changes_nothing() {
         if is_ignored("service.clock.offset".to_owned()) {
             copies.push_mut(scenario.clone()).service.clock.offset = None;
         }
-        // The lock service may reject the other settings without this one.
-        copies.retain(|copy| Document::from_value(print(copy)).is_ok());
         copies
     });
 }

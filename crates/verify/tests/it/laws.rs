@@ -11,7 +11,8 @@ use leaseline_engine::sim::kernel::LossCause;
 use leaseline_engine::sim::protocol::{BeliefEnd, LeaseOverrides, Note};
 use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_engine::trace::{Record, RecordKind};
-use leaseline_engine::{Document, Rating, Run, Scenario, Verdict};
+use leaseline_engine::{Document, Rating, Run, Scenario, Verdict, WarningKind};
+use leaseline_verify::Validity;
 use leaseline_verify::fixtures::{parse, replay, run, safety_after};
 use leaseline_verify::guarantees::random_design;
 use leaseline_verify::random::{self, Coordinator};
@@ -134,22 +135,23 @@ fn notes(scenario: &Scenario) -> Vec<(Instant, ProcessId, Note)> {
 
 /// Asserts that the run is the same without each lease setting that is said to have no effect.
 /// Returns the number of those settings.
-fn check_ineffective_settings(scenario: &Scenario) -> usize {
+fn check_ineffective_settings(scenario: &Scenario, validity: &mut Validity) -> usize {
     let compiled = compile(scenario).expect("a valid scenario");
     let scenario = Scenario { until: Some(compiled.plan.until()), ..scenario.clone() };
     let original = notes(&scenario);
     let mut count = 0;
     for index in 0..scenario.clients.len() {
         for key in LeaseOverrides::KEYS {
-            let warning = format!("clients[{index}].lease.{key}: has no effect");
-            if !compiled.warnings.iter().any(|it| it.to_string().starts_with(&warning)) {
+            let path = format!("clients[{index}].lease.{key}");
+            let mut warnings = compiled.warnings.iter();
+            if !warnings.any(|it| it.path == path && it.kind == WarningKind::IgnoredSetting) {
                 continue;
             }
             let mut changed = scenario.clone();
             changed.clients[index].lease.clear(key);
             // The lock service may reject the other settings without this one.
-            if Document::from_value(print(&changed)).is_ok() {
-                assert!(notes(&changed) == original, "{warning}: {}", json!(scenario));
+            if validity.keep(Document::from_value(print(&changed))).is_some() {
+                assert!(notes(&changed) == original, "{path}: {}", json!(scenario));
                 count += 1;
             }
         }
@@ -159,18 +161,20 @@ fn check_ineffective_settings(scenario: &Scenario) -> usize {
 
 #[test]
 fn a_setting_that_is_said_to_have_no_effect_changes_no_run() {
+    let mut validity = Validity::default();
     let mut count = 0;
     for seed in 0..300 {
         let mut rng = Rng::with_seed(seed);
         let choices: Vec<_> = (0..500).map(|_| rng.u32(..)).collect();
-        count +=
-            check_ineffective_settings(&random::document(Coordinator::Lock, &choices).scenario);
+        let scenario = random::document(Coordinator::Lock, &choices).scenario;
+        count += check_ineffective_settings(&scenario, &mut validity);
     }
     assert!(count > 100, "only {count} settings were tried");
+    validity.assert_at_most(10);
 
     // Random scenarios rarely lose the response to a holder's second lock request.
     for service in services() {
-        check_ineffective_settings(&parse(&json!({
+        let scenario = parse(&json!({
             "leaseline": 1,
             "until": "1m",
             "service": service,
@@ -183,6 +187,7 @@ fn a_setting_that_is_said_to_have_no_effect_changes_no_run() {
                 "steps": [{ "acquire": {} }, { "work": "2s" }, { "try_acquire": {} }],
             }],
             "faults": [{ "drop": { "message": "A.acquire#2.reply" } }],
-        })));
+        }));
+        check_ineffective_settings(&scenario, &mut validity);
     }
 }

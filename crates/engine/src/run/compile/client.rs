@@ -12,6 +12,7 @@ use crate::model::client::{
 };
 use crate::model::resource::ResourceKind;
 use crate::model::service::Owner;
+use crate::report::WarningKind;
 use crate::run::compile::until::total_duration;
 use crate::run::compile::{Compiler, validated};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
@@ -258,7 +259,11 @@ impl<'a> Compiler<'a> {
                 if let OpKind::Write(write) = &op.kind
                     && let Some(message) = self.numeric_write_warning(write, index)
                 {
-                    self.warn(&format!("clients[{client}].steps[{}]", op.source), message);
+                    self.warn(
+                        WarningKind::Caveat,
+                        format!("clients[{client}].steps[{}]", op.source),
+                        message,
+                    );
                     break;
                 }
             }
@@ -370,7 +375,11 @@ impl<'a> Compiler<'a> {
         if let Some(pitfall) = pitfall.filter(|_| is_later_round && !has_effects) {
             let path = format!("resources[{}].kind", store.index());
             if self.warnings.iter().all(|warning| warning.path != path) {
-                self.warn(&path, &format!("{pitfall}, unless this is \"effects\""));
+                self.warn(
+                    WarningKind::Caveat,
+                    path,
+                    &format!("{pitfall}, unless this is \"effects\""),
+                );
             }
         }
 

@@ -6,7 +6,9 @@
 
 use crate::model::client::{ClientSettings, OpKind};
 use crate::model::service::{FaultEffect, ScheduledFault, ServiceFault};
+use crate::report::WarningKind;
 use crate::run::compile::{Compiler, validated};
+use crate::run::unused::unmatched_message;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
 use crate::sim::id::ProcessId;
@@ -122,17 +124,16 @@ impl Compiler<'_> {
         // Validation has already rejected malformed names.
         let Ok(name) = self.names.message(message) else { return };
         if let Some(reason) = self.why_never_sent(name, &clients[name.client.index()]) {
-            let key = match fault {
-                MessageFault::Delay(_) => "delay",
-                MessageFault::Drop => "drop",
-                MessageFault::Duplicate(_) => "duplicate",
-            };
-            let path = format!("faults[{index}].{key}.message");
-            self.warn(&path, &format!("\"{message}\" matches nothing: {reason}"));
+            self.warnings.push(unmatched_message(index, fault, message, &reason));
         } else {
             self.kernel.message_faults.push(MessageFaultSetup { label: name.label(), fault });
             let label = self.scenario.faults[index].label().map(str::to_owned);
-            self.run_info.message_faults.push(MessageFaultInfo { message: name, fault, label });
+            self.run_info.message_faults.push(MessageFaultInfo {
+                index,
+                message: name,
+                fault,
+                label,
+            });
         }
     }
 
@@ -196,7 +197,7 @@ impl Compiler<'_> {
         let FaultSetup { at, duration, kind } = setup;
         if at >= self.kernel.until {
             let message = format!("matches nothing: the run ends at {}", self.kernel.until);
-            self.warn(&format!("faults[{index}].at"), &message);
+            self.warn(WarningKind::UnusedFault, format!("faults[{index}].at"), &message);
         }
 
         // A `Custom` fault only notifies its process, which then applies the fault itself.

@@ -3,6 +3,7 @@
 use crate::model::client::{ClientSettings, Op, OpKind, TokenChoice};
 use crate::model::raft::{GroupSettings, ReplicaSettings, ScheduledTransfer};
 use crate::model::resource::{Check, ResourceSettings};
+use crate::report::WarningKind;
 use crate::run::compile::{Compiler, validated};
 use crate::scenario::{Group, defaults};
 use crate::sim::protocol::SafetyRule;
@@ -22,14 +23,14 @@ impl Compiler<'_> {
         for (index, client) in clients.iter().enumerate() {
             if client.program.iter().any(rereads) {
                 let message = "\"reread\" always times out in a Raft group, which has no lock";
-                self.warn(&format!("clients[{index}].steps"), message);
+                self.warn(WarningKind::Caveat, format!("clients[{index}].steps"), message);
             }
         }
 
         for (index, resource) in resources.iter().enumerate() {
             if resource.checks.contains(Check::LockKey) {
                 let message = "\"lock-key\" rejects every write in a Raft group, which has no lock";
-                self.warn(&format!("resources[{index}].check"), message);
+                self.warn(WarningKind::Caveat, format!("resources[{index}].check"), message);
             }
         }
     }

@@ -14,20 +14,21 @@ mod until;
 
 pub use fault::service_fault;
 
+use std::fmt::Display;
+
 use crate::model::client::ClientSettings;
 use crate::model::resource::{Numeric, ResourceSettings};
 use crate::model::service::{ComparedValue, ServiceSettings};
-use crate::report::Warning;
+use crate::report::{Warning, WarningKind};
 use crate::run::compile::network::is_hosted;
 use crate::run::{Coordinator, Plan, Simulator};
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Errors, FenceOn, Scenario, defaults, validate};
 use crate::sim::id::{FencingToken, ProcessId};
-use crate::sim::kernel::{self, ClockStepSetup, Hop, MessageFaultSetup, ProcessSetup};
-use crate::sim::protocol::MessageName;
+use crate::sim::kernel::{self, ClockStepSetup, ProcessSetup};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, HORIZON, Instant};
-use crate::trace::{RecordKind, RunInfo, Trace};
+use crate::trace::RunInfo;
 
 /// A scenario ready to run.
 #[derive(Clone, Debug)]
@@ -62,29 +63,6 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
         compiled.simulated_records = simulator.kernel.record_count();
     }
     Ok(compiled)
-}
-
-/// Returns a warning for each message fault that matched no message in `trace`.
-pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<Warning> {
-    // Cross off each fault that a sent message triggered.
-    let mut faults = plan.kernel.message_faults.clone();
-    for record in &trace.records {
-        if let RecordKind::Sent { label, to, .. } = record.kind {
-            let hop = Hop { from: record.process, to };
-            let applies = |fault| plan.kernel.fault_applies(label, fault, hop);
-            faults.retain(|entry| entry.label != label || !applies(entry.fault));
-        }
-    }
-
-    // A message with several faults gets only one warning.
-    faults.dedup_by_key(|entry| entry.label);
-    let unmatched = |entry: MessageFaultSetup| {
-        let name = MessageName::from_label(entry.label);
-        let text = name.format(plan.run_info.name(name.client));
-        let message = format!("the fault on {text} matches nothing: that message was never sent");
-        Warning { path: String::new(), message }
-    };
-    faults.into_iter().map(unmatched).collect()
 }
 
 /// The state shared by the compilation passes.
@@ -229,8 +207,8 @@ impl<'a> Compiler<'a> {
         resources
     }
 
-    fn warn(&mut self, path: &str, message: &str) {
-        self.warnings.push(Warning { path: path.to_owned(), message: message.to_owned() });
+    fn warn(&mut self, kind: WarningKind, path: impl Display, message: &str) {
+        self.warnings.push(Warning { kind, path: path.to_string(), message: message.to_owned() });
     }
 }
 

@@ -4,13 +4,12 @@ use crate::model::client::{OpKind, PinnedPause, TimedRound};
 use crate::model::resource::Check;
 use crate::model::service::ScheduledFault;
 use crate::report::Warning;
-use crate::run::{Compiled, Plan, compile, unmatched_faults};
+use crate::run::{Compiled, Plan, compile};
 use crate::scenario::Document;
 use crate::sim::id::{ProcessId, ValueId};
 use crate::sim::kernel::{FaultKind, Hop, MessageFault, MessageFaultSetup};
 use crate::sim::protocol::{LossDetection, MessageName, RequestKind, Ttl};
 use crate::sim::time::{Duration, Instant};
-use crate::trace::Trace;
 
 #[track_caller]
 fn compiled(text: &str) -> Compiled {
@@ -273,10 +272,6 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
             "faults[5].drop.message: \"A.renew#1\" matches nothing: A never renews",
         ]
     );
-
-    let unmatched = unmatched_faults(&plan, &Trace::default());
-    assert_eq!(unmatched.len(), 3);
-    assert!(unmatched[0].message.contains("A.acquire#1.try3.reply"), "{}", unmatched[0]);
 }
 
 #[test]

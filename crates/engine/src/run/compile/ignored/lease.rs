@@ -13,6 +13,7 @@
 use crate::model::client::{Behavior, ClientSettings, OnDenial, OpKind};
 use crate::model::resource::Check;
 use crate::model::service::Features;
+use crate::report::WarningKind;
 use crate::run::compile::Compiler;
 use crate::run::compile::network::is_hosted;
 use crate::scenario::error::Path;
@@ -91,7 +92,11 @@ impl Compiler<'_> {
             };
 
             if !settings.behavior.acquires && key == "ttl" && ttl_sets_timeouts {
-                self.warn_at(path, &format!("only sets the default timeouts: {NEVER_ACQUIRES}"));
+                self.warn(
+                    WarningKind::Caveat,
+                    path,
+                    &format!("only sets the default timeouts: {NEVER_ACQUIRES}"),
+                );
             } else if !settings.behavior.acquires && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
@@ -100,11 +105,15 @@ impl Compiler<'_> {
                 // A setting that restates the default describes what the client does anyway.
             } else if !usage.is_supported(key, &client.lease) {
                 let title = service.system.title;
-                self.warn_at(path, &format!("\"{value}\" is not supported by the {title}"));
+                self.warn(
+                    WarningKind::IgnoredSetting,
+                    path,
+                    &format!("\"{value}\" is not supported by the {title}"),
+                );
             } else if let Some(reason) = usage.why_unused(key) {
                 self.warn_no_effect(path, reason);
             } else if let Some(caveat) = usage.caveat(key) {
-                self.warn_at(path, caveat);
+                self.warn(WarningKind::Caveat, path, caveat);
             }
         }
     }

@@ -10,6 +10,7 @@ use std::fmt::Display;
 use crate::model::client::{ClientSettings, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::{CappedSetting, Features, IDLE_TIMEOUT};
+use crate::report::WarningKind;
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::program::takes_lock;
@@ -51,12 +52,8 @@ impl Compiler<'_> {
         self.check_clocks(clients, features);
     }
 
-    fn warn_at(&mut self, path: Path<'_>, message: &str) {
-        self.warn(&path.to_string(), message);
-    }
-
     fn warn_no_effect(&mut self, path: Path<'_>, reason: impl Display) {
-        self.warn_at(path, &format!("has no effect: {reason}"));
+        self.warn(WarningKind::IgnoredSetting, path, &format!("has no effect: {reason}"));
     }
 
     fn check_service(&mut self, path: &Path<'_>, features: Features) {
@@ -85,7 +82,11 @@ impl Compiler<'_> {
         if let Some(CappedSetting { key, effective }) = features.capped_setting
             && service.explicit(key).is_some_and(|value| value != SettingValue::Duration(effective))
         {
-            self.warn_at(path.key(key), &format!("the server changes it to {effective}"));
+            self.warn(
+                WarningKind::Caveat,
+                path.key(key),
+                &format!("the server changes it to {effective}"),
+            );
         }
 
         let handles_renewals = true;
@@ -128,7 +129,11 @@ impl Compiler<'_> {
         };
 
         for name in library.ignored.keys() {
-            self.warn_at(path.key(name), "is not simulated, so the results leave it out");
+            self.warn(
+                WarningKind::IgnoredSetting,
+                path.key(name),
+                "is not simulated, so the results leave it out",
+            );
         }
         for (name, value) in library.entries() {
             let keys = library.keys_depending_on(name);
@@ -140,7 +145,11 @@ impl Compiler<'_> {
                 && keys.contains(&key)
                 && value != SettingValue::Duration(effective)
             {
-                self.warn_at(path.key(name), &format!("the server changes it to {effective}"));
+                self.warn(
+                    WarningKind::Caveat,
+                    path.key(name),
+                    &format!("the server changes it to {effective}"),
+                );
             }
         }
 
@@ -160,12 +169,16 @@ impl Compiler<'_> {
         let (Ttl::After(ttl), Ttl::After(granted)) = (ttl, granted) else { return };
 
         if self.service.idle_timeout().is_some() {
-            self.warn_at(path, "only idle_timeout limits this lock");
+            self.warn(WarningKind::Caveat, path, "only idle_timeout limits this lock");
         } else if !features.has_ttl {
             let title = system.title;
-            self.warn_at(path, &format!("not supported by the {title}; the lock never expires"));
+            self.warn(
+                WarningKind::IgnoredSetting,
+                path,
+                &format!("not supported by the {title}; the lock never expires"),
+            );
         } else if !(ttl..ttl + ROUNDING).contains(&granted) {
-            self.warn_at(path, &format!("the server changes it to {granted}"));
+            self.warn(WarningKind::Caveat, path, &format!("the server changes it to {granted}"));
         }
     }
 
@@ -173,7 +186,7 @@ impl Compiler<'_> {
         let reads = group.reads.unwrap_or_default();
         let reason = format!("\"{}\" reads do not depend on it", reads.keyword());
         if group.drift_allowance_ppm.is_some() && reads != ReadMode::Lease {
-            self.warn_at(path.key("drift_allowance_ppm"), &reason);
+            self.warn(WarningKind::IgnoredSetting, path.key("drift_allowance_ppm"), &reason);
         }
         for (index, rule) in group.disabled_rules.iter().enumerate() {
             let applies = match rule {
@@ -187,14 +200,14 @@ impl Compiler<'_> {
                 }
             };
             if !applies {
-                self.warn_at(path.key("without").item(index), &reason);
+                self.warn(WarningKind::IgnoredSetting, path.key("without").item(index), &reason);
             }
         }
 
         for (index, transfer) in group.transfers.iter().enumerate() {
             if transfer.at > self.kernel.until {
-                let reason = format!("the run ends at {}", self.kernel.until);
-                self.warn_no_effect(path.key("transfers").item(index), reason);
+                let message = format!("has no effect: the run ends at {}", self.kernel.until);
+                self.warn(WarningKind::UnusedFault, path.key("transfers").item(index), &message);
             }
         }
 
@@ -248,7 +261,7 @@ impl Compiler<'_> {
                     if *interval != lease.retry.retry_every
                         && retries_at_expiry(lease, features) =>
                 {
-                    self.warn_at(path.key("retry_every"), RETRIES_AT_EXPIRY);
+                    self.warn(WarningKind::Caveat, path.key("retry_every"), RETRIES_AT_EXPIRY);
                 }
                 Action::Write(write) => self.check_write(&path, write, features),
                 Action::Repeat { times, every, steps } => {
@@ -283,7 +296,7 @@ impl Compiler<'_> {
         });
         if write.idempotency_key.is_some() && !checks_keys && is_register {
             let path = path.key("idempotency_key");
-            self.warn_at(path, "the target has no \"idempotency-key\" check");
+            self.warn(WarningKind::Caveat, path, "the target has no \"idempotency-key\" check");
         }
 
         if write.on_failure.is_some() && resource.is_none() {
@@ -304,10 +317,11 @@ impl Compiler<'_> {
             }
             if pause.scope == Some(Thread::Renewer) && !handles_renewals {
                 let path = path.key("scope");
-                self.warn_at(path, "the process has no renewal thread to pause");
-            }
-            if pause.start.at().is_some_and(|at| at > self.kernel.until) {
-                self.warn_no_effect(path, format!("the run ends at {}", self.kernel.until));
+                self.warn(
+                    WarningKind::UnusedFault,
+                    path,
+                    "the process has no renewal thread to pause",
+                );
             }
         }
     }
