@@ -8,9 +8,8 @@ fn billing(check: Check) -> Scenario {
     let server =
         |name| Client::new(name).acquire().work(secs(8)).write_with_key("$30", "invoice-7");
     Scenario::with_lease(secs(30))
-        .set("/service/system", "redis")
-        .resource("payments", check)
-        .set("/resources/0/kind", "effects")
+        .service("redis")
+        .effects("payments", check)
         .client(server("A").pause_at(secs(4), secs(42)))
         .client(server("B").starts_at(secs(32)))
 }

@@ -27,19 +27,29 @@
 //! # Ok::<(), leaseline::Error>(())
 //! ```
 //!
-//! A [`Scenario`] answers two questions:
+//! A [`Scenario`] answers three questions:
 //!
 //! | Question | Call | Answer |
 //! |---|---|---|
 //! | Did this run do harm? | [`Scenario::run`] | a [`Run`] with a [`Verdict`] |
-//! | Could any run? | [`Scenario::explore`] | an [`Exploration`] with a [`Rating`] |
+//! | Did its work get done? | [`Run::made_progress`] | yes or no; see also [`Run::longest_wait`] |
+//! | Could any run do harm? | [`Scenario::explore`] | an [`Exploration`] with a [`Rating`] |
 //!
 //! Time is simulated, and the same scenario always gives the same answers. They are about a model
 //! of your design: none of your own code runs.
 //!
-//! Steps are methods of [`Client`], and faults are methods of [`Scenario`]. Everything else, such
-//! as the kind of lock or how it is renewed, is a setting: see [`Scenario::set`]. The two rules
-//! behind it all, with no simulator around them, are in [`textbook`].
+//! Steps are methods of [`Client`], and faults are methods of [`Scenario`]. For the rest:
+//!
+//! | To model | Call |
+//! |---|---|
+//! | a real lock service, or a client library | [`Scenario::service`], [`Scenario::preset`] |
+//! | a lease that is renewed | [`Client::renew_every`] |
+//! | a balance, or a charge | [`Scenario::balance`], [`Scenario::effects`] |
+//! | a write to a second resource | [`Client::target`] |
+//! | a cron job | [`Client::every`] |
+//! | any other setting | [`Scenario::set`] |
+//!
+//! The two rules behind it all, with no simulator around them, are in [`textbook`].
 //!
 //! # Defaults
 //!
@@ -49,6 +59,7 @@
 //! - A real one, such as `etcd`, brings its own client's habits. That client renews its lease, so it
 //!   keeps the lock until you [release](Client::release) it or it crashes.
 //! - A message takes 1 ms. A client waits 5 s for a response, and then goes on with its program.
+//! - Durations are rounded down to whole microseconds.
 //! - The run ends two TTLs after the last fault and the last program.
 //!
 //! # Adding the dependency
@@ -73,7 +84,7 @@ use std::time::Duration;
 pub use client::Client;
 pub use exploration::{Exploration, Rating};
 pub use run::{Decision, Run, Verdict, Write};
-pub use scenario::{Check, Error, Scenario};
+pub use scenario::{Check, Error, OptionValue, Scenario};
 
 /// Short for [`Duration::from_secs`].
 pub const fn secs(seconds: u64) -> Duration {

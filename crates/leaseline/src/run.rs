@@ -8,7 +8,7 @@ use leaseline_engine::scenario::print;
 use leaseline_engine::table::{Intent, Row, Status};
 use leaseline_engine::trace::RunInfo;
 use leaseline_engine::trace::describe::plain;
-use leaseline_engine::{self as engine, Fate, Outcome};
+use leaseline_engine::{self as engine, Fate, Outcome, WarningKind};
 
 use crate::json::Draft;
 use crate::{Error, Scenario};
@@ -25,7 +25,7 @@ pub struct Run {
 /// Whether a run did harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It did none. A write may still have been rejected, or a client kept waiting.
+    /// It did none. Its work may still be unfinished: see [`Run::made_progress`].
     Harmless,
     /// It damaged data, repeated an effect, or returned a stale read.
     Harmful,
@@ -41,6 +41,8 @@ pub struct Write {
     pub client: String,
     /// The name of the resource.
     pub resource: String,
+    /// What it would store, as in [`Run::data`]. `None` if it was not sent.
+    pub value: Option<String>,
     /// The fencing token that it carried.
     pub token: Option<u64>,
     /// What became of it.
@@ -86,6 +88,23 @@ impl Run {
         }
     }
 
+    /// Returns whether the work got done, and nothing held the clients up.
+    ///
+    /// Every effect and every addition must land, from whichever client. Of the plain writes to a
+    /// resource, one is enough, so a rejected stale write does not count against a run. A lock that
+    /// is stuck does, and so does a needless step-down. An ordinary failover does not.
+    pub fn made_progress(&self) -> bool {
+        self.run.report.progress
+    }
+
+    /// Returns the longest time for which some client wanted the lock, and none could work.
+    ///
+    /// After a holder's crash, that is the failover time of this run. A wait that outlasts the run
+    /// counts up to its end.
+    pub fn longest_wait(&self) -> Duration {
+        Duration::from_micros(self.run.report.metrics.longest_unavailable.micros())
+    }
+
     /// Says what happened and why, in a sentence or two. The wording may change.
     pub fn headline(&self) -> String {
         plain(&self.run.report.headline.to_string())
@@ -112,7 +131,8 @@ impl Run {
         &self.scenario
     }
 
-    /// Asserts that the run did no harm.
+    /// Asserts that the run did no harm. A run in which every write is rejected passes, so call
+    /// [`Self::assert_progress`] too.
     ///
     /// # Panics
     ///
@@ -121,14 +141,31 @@ impl Run {
     #[track_caller]
     pub fn assert_harmless(&self) {
         assert!(self.verdict() == Verdict::Harmless, "the run did harm:\n\n{self}");
+        self.assert_conclusive();
+    }
+
+    /// Asserts that the run [made progress](Self::made_progress), whether or not it did harm.
+    ///
+    /// # Panics
+    ///
+    /// Panics with the events of the run if it did not, and for the same mistakes as
+    /// [`Self::assert_harmless`].
+    #[track_caller]
+    pub fn assert_progress(&self) {
+        assert!(self.made_progress(), "the run did not make progress:\n\n{self}");
+        self.assert_conclusive();
+    }
+
+    #[track_caller]
+    fn assert_conclusive(&self) {
         let report = &self.run.report;
         let is_cut_off = report.history.is_truncated || report.cut_off_clause.is_some();
         let is_open = self.writes.iter().any(|write| write.decision == Decision::Undecided);
         assert!(!is_cut_off && !is_open, "the run ended too soon to tell:\n\n{self}");
 
-        let mut paths = self.run.warnings.iter().map(|warning| &warning.path);
-        let has_idle_fault = paths.any(|it| it.starts_with("faults[") || it.contains(".pauses["));
-        assert!(!has_idle_fault, "a pause or a fault had no effect:\n\n{self}");
+        let has_unused_fault =
+            self.run.warnings.iter().any(|it| it.kind == WarningKind::UnusedFault);
+        assert!(!has_unused_fault, "a pause or a fault had no effect:\n\n{self}");
     }
 }
 
@@ -140,7 +177,7 @@ impl fmt::Display for Run {
         for warning in self.warnings() {
             writeln!(f, "Warning: {warning}")?;
         }
-        write!(f, "{:?}: {}", self.verdict(), self.headline())
+        write!(f, "{}: {}", self.run.report.title(), self.headline())
     }
 }
 
@@ -160,7 +197,15 @@ impl Write {
             Status::Missing(Fate::InFlight) | Status::Unanswered => Decision::Undecided,
             Status::Missing(_) | Status::NotNeeded => Decision::NotSent,
         };
+        let value = match &row.intent {
+            Intent::Set(value) => Some(value.clone()),
+            Intent::Add { base, amount } => {
+                run_info.numeric(row.resource).map(|it| it.format(base.saturating_add(*amount)))
+            }
+            Intent::Read(_) | Intent::Unsent(_) => None,
+        };
         Self {
+            value,
             at: Duration::from_micros(row.at.micros()),
             client: run_info.name(row.client).to_owned(),
             resource: run_info.name(row.resource).to_owned(),

@@ -8,7 +8,7 @@ use leaseline_analysis::explore::Options;
 use leaseline_engine as engine;
 use serde_json::{Value, json};
 
-use crate::json::{Draft, time};
+use crate::json::{Draft, is_zero, time};
 use crate::{Client, Exploration, Run};
 
 /// A lock service, its clients, the resources that they write to, and what goes wrong.
@@ -23,7 +23,8 @@ use crate::{Client, Exploration, Run};
 /// response.
 ///
 /// Every `at` is the time since the start of the run. A fault that never happens, such as one on a
-/// message that is not sent, is among the run's [warnings](Run::warnings).
+/// message that is not sent, is among the run's [warnings](Run::warnings). A partition or a stall of
+/// zero length is left out.
 #[derive(Clone, Debug)]
 #[must_use]
 pub struct Scenario(pub(crate) Draft);
@@ -34,9 +35,10 @@ pub struct Scenario(pub(crate) Draft);
 pub enum Check {
     /// Nothing.
     None,
-    /// The fencing token must be at least the highest one that it has seen on a write. To count
-    /// reads too, add `.set("/resources/0/fence_on", "reads-and-writes")`.
+    /// The fencing token must be at least the highest one that it has seen on a write.
     Token,
+    /// Like [`Self::Token`], but a read raises the fence too. A read-modify-write needs this.
+    TokenOnReadsAndWrites,
     /// The data must not have changed since the client read it (compare-and-set).
     Version,
     /// A write whose idempotency key it has seen before is skipped.
@@ -44,6 +46,28 @@ pub enum Check {
     /// The data is in the lock service's own store, which accepts only the holder's writes.
     LockKey,
 }
+
+/// The value of a preset's [option](Scenario::option): a duration, a string, a number or a Boolean.
+#[derive(Clone, Debug)]
+pub struct OptionValue(Value);
+
+impl From<Duration> for OptionValue {
+    fn from(duration: Duration) -> Self {
+        Self(time(duration).into())
+    }
+}
+
+macro_rules! option_values {
+    ($($type:ty),*) => {$(
+        impl From<$type> for OptionValue {
+            fn from(value: $type) -> Self {
+                Self(value.into())
+            }
+        }
+    )*};
+}
+
+option_values!(&str, String, bool, i32, u32, u64, f64);
 
 /// The mistakes in a scenario, one on each line. Each says where it is, and what is allowed there.
 #[derive(Clone, PartialEq, Eq, thiserror::Error)]
@@ -86,24 +110,89 @@ impl Scenario {
         Ok(Self(Draft::new(document.value)))
     }
 
-    /// Adds something that the lock should protect, such as a table or a payment API.
+    /// Chooses the lock service, such as `etcd`, `zookeeper`, `consul`, `redis` or `kubernetes`. The
+    /// error for an unknown name lists them all.
+    pub fn service(self, name: &str) -> Self {
+        self.set("/service/system", name)
+    }
+
+    /// Chooses a client library, such as `client-go`, `curator`, `redisson` or `shedlock`, with its
+    /// lock service and its defaults. The error for an unknown name lists them all.
     ///
-    /// It appends each write to a log. To make a repeated write count as harm, as with a charge or
-    /// an email, add `.set("/resources/0/kind", "effects")`.
+    /// ```
+    /// use leaseline::{Client, Scenario, secs};
+    ///
+    /// let replica = |name| Client::new(name).acquire().work(secs(120));
+    /// let run = Scenario::default()
+    ///     .preset("client-go")
+    ///     .option("LeaseDuration", secs(15))
+    ///     .client(replica("A"))
+    ///     .client(replica("B").starts_at(secs(1)))
+    ///     .crash("A", secs(30))
+    ///     .run()?;
+    /// run.assert_progress();
+    /// assert!(run.longest_wait() <= secs(25));
+    /// # Ok::<(), leaseline::Error>(())
+    /// ```
+    pub fn preset(self, name: &str) -> Self {
+        self.set("/service/preset/name", name)
+    }
+
+    /// Sets an option of the [preset](Self::preset), under the name that the library gives it.
+    pub fn option(self, name: &str, value: impl Into<OptionValue>) -> Self {
+        self.set(&format!("/service/preset/{name}"), value.into().0)
+    }
+
+    /// Adds something that the lock should protect, such as a file. It appends each write to a log.
     pub fn resource(self, name: &str, check: Check) -> Self {
-        let check = match check {
+        self.add_resource(json!({ "name": name }), check)
+    }
+
+    /// Adds a resource that holds a number, which clients [read](Client::read) and
+    /// [add to](Client::write_plus). A lost update counts as harm.
+    ///
+    /// ```
+    /// use leaseline::{Check, Client, Scenario, Verdict, secs};
+    ///
+    /// // A's late write arrives between B's read and B's write.
+    /// let story = |check| {
+    ///     Scenario::with_lease(secs(10))
+    ///         .balance("account", 100, check)
+    ///         .client(Client::new("A").acquire().read().pause(secs(12)).write_plus(50))
+    ///         .client(Client::new("B").acquire().read().work(secs(5)).write_plus(20))
+    /// };
+    /// assert_eq!(story(Check::Token).run()?.verdict(), Verdict::Harmful);
+    /// story(Check::TokenOnReadsAndWrites).run()?.assert_harmless();
+    /// # Ok::<(), leaseline::Error>(())
+    /// ```
+    pub fn balance(self, name: &str, initial: i64, check: Check) -> Self {
+        self.add_resource(json!({ "name": name, "initial": initial }), check)
+    }
+
+    /// Adds a resource whose writes are side effects, such as charges or emails. Accepting one
+    /// value twice counts as harm.
+    pub fn effects(self, name: &str, check: Check) -> Self {
+        self.add_resource(json!({ "name": name, "kind": "effects" }), check)
+    }
+
+    fn add_resource(self, mut resource: Value, check: Check) -> Self {
+        let keyword = match check {
             Check::None => "none",
-            Check::Token => "token",
+            Check::Token | Check::TokenOnReadsAndWrites => "token",
             Check::Version => "version",
             Check::IdempotencyKey => "idempotency-key",
             Check::LockKey => "lock-key",
         };
-        self.set("/resources/-", json!({ "name": name, "check": check }))
+        resource["check"] = keyword.into();
+        if check == Check::TokenOnReadsAndWrites {
+            resource["fence_on"] = "reads-and-writes".into();
+        }
+        self.set("/resources/-", resource)
     }
 
     /// Adds a client.
     pub fn client(mut self, client: Client) -> Self {
-        let Draft { value, mistakes } = client.0;
+        let Draft { value, mistakes } = client.draft;
         let name = &value["name"];
         self.0.mistakes.extend(mistakes.iter().map(|mistake| format!("client {name}: {mistake}")));
         self.set("/clients/-", value)
@@ -115,11 +204,10 @@ impl Scenario {
     ///
     /// | Pointer | Example | Meaning |
     /// |---|---|---|
-    /// | `/service/system` | `"etcd"`, `"redis"`, `"zookeeper"` | the lock service |
-    /// | `/service/preset` | `"client-go"` | a client library, with its lock service and defaults |
-    /// | `/clients/0/lease/renew_every` | `"3s"` | the time between renewals |
+    /// | `/clients/0/clock/offset` | `"-2s"` | a wall clock that is behind |
     /// | `/clients/0/lease/on_loss` | `"ignore"`, `"stop"`, `"restart"` | the reaction to a lost lease |
-    /// | `/clients/0/steps/1/write` | `json!({ "value": "a", "to": "db" })` | a write to another resource |
+    /// | `/clients/0/steps/1/write/else` | `"again"`, `"exit"` | the reaction to a rejected write |
+    /// | `/resources/0/check/-` | `"idempotency-key"` | a second check |
     /// | `/network/one_way` | `"100ms"` | the latency of every link |
     /// | `/until` | `"2m"` | the end of the run |
     ///
@@ -129,10 +217,10 @@ impl Scenario {
     /// use leaseline::{Client, Scenario};
     ///
     /// let scenario = Scenario::default().client(Client::new("A").acquire());
-    /// assert!(scenario.clone().set("/service/system", "etcd").run().is_ok());
+    /// assert!(scenario.clone().set("/until", "2m").run().is_ok());
     ///
-    /// let error = scenario.set("/service/sytem", "etcd").run().unwrap_err();
-    /// assert!(error.to_string().contains(r#"did you mean "system"?"#));
+    /// let error = scenario.set("/untill", "2m").run().unwrap_err();
+    /// assert!(error.to_string().contains(r#"did you mean "until"?"#));
     /// ```
     pub fn set(mut self, pointer: &str, value: impl Into<Value>) -> Self {
         self.0.set(pointer, value.into());
@@ -176,6 +264,7 @@ impl Scenario {
     /// Crashes a [process](Self#names-in-faults), and starts it again after `downtime`. A client
     /// that had not finished reruns its program.
     pub fn restart(self, process: &str, at: Duration, downtime: Duration) -> Self {
+        let downtime = downtime.max(Duration::from_micros(1));
         let crash = json!({ "process": process, "restart_after": time(downtime) });
         self.set("/faults/-", json!({ "at": time(at), "crash": crash }))
     }
@@ -187,13 +276,18 @@ impl Scenario {
 
     /// Cuts the link between two [processes](Self#names-in-faults), in both directions.
     pub fn partition(self, one: &str, other: &str, at: Duration, duration: Duration) -> Self {
-        let link = json!({ "between": [one, other] });
-        self.set("/faults/-", json!({ "at": time(at), "for": time(duration), "partition": link }))
+        self.lasting_fault(json!({ "partition": { "between": [one, other] } }), at, duration)
     }
 
     /// Freezes the lock service, while its clock keeps running.
     pub fn stall_service(self, at: Duration, duration: Duration) -> Self {
-        self.set("/faults/-", json!({ "at": time(at), "for": time(duration), "service": "stall" }))
+        self.lasting_fault(json!({ "service": "stall" }), at, duration)
+    }
+
+    fn lasting_fault(self, mut fault: Value, at: Duration, duration: Duration) -> Self {
+        fault["at"] = time(at).into();
+        fault["for"] = time(duration).into();
+        if is_zero(duration) { self } else { self.set("/faults/-", fault) }
     }
 
     /// Simulates the scenario, with exactly its own pauses and faults.
