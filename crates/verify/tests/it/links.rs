@@ -9,8 +9,7 @@ use leaseline_verify::hostile_links;
 use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
 
-/// One tab-separated verdict and link per line. Each release appends lines but never changes them,
-/// because a published link must keep giving the same verdict.
+/// One tab-separated verdict and link per line. Its header says when a line may change.
 const PUBLISHED: &str = include_str!("links.txt");
 
 fn verdict(document: &Document) -> &'static str {

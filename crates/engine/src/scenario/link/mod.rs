@@ -1,7 +1,7 @@
 //! Shareable links. The URL fragment is `1.` followed by deflated, base64url-encoded JSON.
 //!
-//! The `1` is the format version. Old links must keep working; `crates/verify/tests/it/links.txt`
-//! has samples from every release. Links are untrusted input, so their length and decompressed size
+//! The `1` is the format version. From the first release on, old links must keep working;
+//! `crates/verify/tests/it/links.txt` has samples. Links are untrusted input, so their length and decompressed size
 //! are limited, and the JSON is validated like any file.
 
 mod solution;
