@@ -287,11 +287,11 @@ pub(super) fn move_step(
     target: Instant,
 ) -> Result<(), EditError> {
     let owner = scenario.clients.get(client).ok_or_else(|| not_found("client"))?;
-    let path = step_path(owner, step).ok_or_else(|| not_found("step"))?;
     if step == StepId(0) {
         scenario.clients[client].starts = Some(target);
         return Ok(());
     }
+    let path = step_path(owner, step).ok_or_else(|| not_found("step"))?;
 
     // Find when the step and its predecessor start now.
     let run = scenario.run()?;

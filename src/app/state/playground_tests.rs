@@ -7,10 +7,11 @@
 //!   11.3 s, and writes 0.4 s later.
 
 use crate::app::command::Command;
+use crate::app::edit::experiment::Experiment;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::editable_processes;
 use crate::app::edit::tool::Tool;
-use crate::app::edit::{Edit, Insertion, Path, PauseRef, ValueEdit};
+use crate::app::edit::{Contents, Edit, Insertion, Path, PauseRef, ValueEdit};
 use crate::app::place::Place;
 use crate::app::report::DesignForm;
 use crate::app::route::Route;
@@ -22,6 +23,7 @@ use leaseline_draw::view::Stroke;
 use leaseline_engine::sim::id::{ProcessId, StepId};
 use leaseline_engine::sim::protocol::{MessageName, RequestKind};
 use leaseline_engine::sim::time::Instant;
+use leaseline_engine::trace::describe::plain;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -54,6 +56,33 @@ fn writes(app: &App) -> Vec<String> {
     let run = app.shown().run();
     let rows = run.report.table.rows.iter().map(|row| row.cells(&run.plan.run_info));
     rows.map(|row| format!("{}: {}, {}", row.decision, row.client, row.because)).collect()
+}
+
+/// Returns a new scenario in which both clients charge an invoice once a minute.
+fn cron_job() -> App {
+    let mut app = new_scenario();
+    let edit = Experiment::schedule(app.scenario(), 0).expect("a client with a lock").toggle;
+    app.apply(Command::Edit(Edit::Client { client: 0, peers: vec![1], edit }));
+    app.apply(Command::Edit(Edit::Contents(0, Contents::Charges)));
+    app
+}
+
+#[test]
+fn one_pause_makes_a_new_cron_job_charge_twice() {
+    let mut app = cron_job();
+    assert_eq!(app.shown().run().report.title(), "Harmless");
+    assert_eq!(app.shown().run().writes().len(), 3);
+    draw(&mut app, Tool::Pause, A, 62_000, 80_000);
+    let headline = plain(&app.shown().run().report.headline.to_string());
+    assert_eq!(headline, "“invoice 1 (round 2)” happened twice. A was paused for 18 s.");
+}
+
+#[test]
+fn moving_the_start_of_a_cron_job_moves_no_tick() {
+    let mut app = cron_job();
+    app.apply(Command::Edit(Edit::MoveStep { client: 1, step: StepId(0), to: at(4000) }));
+    assert_eq!(app.scenario().clients[1].starts, Some(at(4000)));
+    assert_eq!(app.shown().run().report.history.clients[1].steps[0].at, at(60_000));
 }
 
 #[test]
