@@ -315,8 +315,12 @@ impl<'a> Facts<'a> {
             ClientStatus::Down | ClientStatus::Exited(_) | ClientStatus::Finished => {
                 return self.final_ending(client, notes);
             }
-            ClientStatus::WaitingForLock => self.endless_wait(client),
-            ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_) => {
+            ClientStatus::WaitingForLock if !self.keeps_starting_over(client) => {
+                self.endless_wait(client)
+            }
+            ClientStatus::WaitingForLock
+            | ClientStatus::Step(_)
+            | ClientStatus::AwaitingResponse(_) => {
                 // A client that has lost its lease may finish its step before it quits.
                 let loss = notes.iter().rfind(|it| matches!(it.note, Note::LossDetected { .. }));
                 match loss.filter(|_| !self.may_continue(client)) {
@@ -326,6 +330,14 @@ impl<'a> Facts<'a> {
             }
         };
         Some(Ending { stop, record: None })
+    }
+
+    /// Returns whether a client has lost the lock again after getting it back, and will get no
+    /// further. The run can end at any point of that cycle, so its last wait explains nothing.
+    fn keeps_starting_over(&self, client: ProcessId) -> bool {
+        let notes = self.history.clients[client.index()].notes.iter();
+        let losses = notes.filter(|it| matches!(it.note, Note::LossDetected { .. }));
+        losses.count() > 1 && !self.may_continue(client)
     }
 
     /// Returns the event that ended a client's last attempt at its program. A client that has quit

@@ -190,7 +190,10 @@ impl Resources {
     ) {
         // A release follows the decisions before it, but a lease is over for the whole instant of
         // its expiry.
-        let ends_grant_early = || matches!(record.kind, RecordKind::Note { note: Note::GrantEnded { by, .. }, .. } if by != GrantEnd::Expiry);
+        let ends_grant_early = || match record.kind {
+            RecordKind::Note { note: Note::GrantEnded { by, .. }, .. } => by != GrantEnd::Expiry,
+            _ => false,
+        };
         if self.pending.first().is_some_and(|pending| pending.at < record.at || ends_grant_early())
         {
             self.flush(coordinator, findings);
