@@ -6,10 +6,11 @@ use leaseline_analysis::Analyze as _;
 use leaseline_analysis::explore::Options;
 use leaseline_design::assessment::{Detail, Stage, assess};
 use leaseline_design::availability;
-use leaseline_engine::Rating;
+use leaseline_design::questionnaire::{Questionnaire, Work};
 use leaseline_engine::trace::describe::plain;
+use leaseline_engine::{Duration, Rating};
 use leaseline_verify::fixtures::{
-    NamedDocument, documents_in, explore_until_known, parse, run, safety_after,
+    NamedDocument, answers, documents_in, explore_until_known, parse, run, safety_after,
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -271,6 +272,20 @@ fn the_search_needs_a_pause_across_a_tick_to_break_a_correct_design() {
         explore_until_known(&parse(&file), Options::default(), 10_000).counterexample.unwrap();
     assert_eq!(attack.clients.iter().flat_map(|client| &client.pauses).count(), 1);
     assert_eq!(attack.faults, []);
+}
+
+#[test]
+fn the_forms_cron_job_outlives_a_lost_lease() {
+    let daily = Questionnaire {
+        every: Some(Duration::from_seconds(24 * 3600)),
+        ..answers("redis-py timeout=1h", Work::Effect, "18h")
+    };
+    let design = daily.design().unwrap();
+    assert_eq!(design.run().unwrap().writes().len(), 3);
+    assert_eq!(Questionnaire::describing(&design), Some(daily));
+
+    let attack = design.explore(Options::default().with_moves(1)).unwrap().counterexample.unwrap();
+    assert_eq!(attack.faults, [], "a pause is enough");
 }
 
 #[test]

@@ -88,7 +88,10 @@ fn draw_ticks(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         if !frame.shows(tick.at) {
             continue;
         }
-        let is_denial = |entry: &ClientNote| matches!(entry.note, Note::RoundSkipped { round, cause: RoundSkip::Denied, .. } if round == tick.round);
+        let is_denial = |entry: &ClientNote| match entry.note {
+            Note::RoundSkipped { round, cause: RoundSkip::Denied, .. } => round == tick.round,
+            _ => false,
+        };
         let start = own.steps.iter().find(|it| (index..end.into()).contains(&it.step.index()));
         let has_run = start.is_some() && !own.notes.iter().any(is_denial);
 
@@ -111,7 +114,17 @@ fn draw_ticks(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             shapes.push(Shape::polyline(path, appearance.stroke().with("m")));
             canvas.reserve(delay, Span::around(top, px(2)));
         }
-        canvas.placer.block(Area::around(Point::new(tip.x, top + px(4)), px(4)));
+        let area = Area::around(Point::new(tip.x, top + px(4)), px(4));
+        canvas.placer.block(area);
+        // One label explains them all. The first tick has no room, beside the client's start.
+        if track.client == ProcessId(0) && tick.round == 2 {
+            canvas.queue_label(
+                Priority::Event,
+                Site::Beside(area),
+                Tone::Plain,
+                texts!["cron tick", "tick"],
+            );
+        }
 
         let name = canvas.info.name(track.client);
         let fate = if has_run { "" } else { ", which it skips" };
@@ -622,6 +635,7 @@ impl Event {
         let has_missing_writes =
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
+        let is_cron_job = || canvas.run.plan.clients[track.client.index()].ticks().next().is_some();
         let event = |kind, texts: &[&'static str]| Some(Self { at, kind, texts: texts.to_vec() });
         match entry.note {
             // The deadline passed when the release began, which has its own mark.
@@ -693,6 +707,9 @@ impl Event {
             Note::Exited { .. } => event(EventKind::Quits, &["quits"]),
             Note::RoundSkipped { cause: RoundSkip::Denied, .. } => {
                 event(EventKind::Other, &["no lock, so it skips the round", "skips"])
+            }
+            Note::ProgramRestarted if is_cron_job() => {
+                event(EventKind::Other, &["waits for its next tick", "round ends"])
             }
             Note::ProgramRestarted => event(EventKind::Other, &["starts over"]),
             // Writes that are skipped together get one mark.
