@@ -92,7 +92,7 @@ impl Run {
     ///
     /// Every effect and every addition must land, from whichever client. Of the plain writes to a
     /// resource, one is enough, so a rejected stale write does not count against a run. A lock that
-    /// is stuck does, and so does a needless step-down. An ordinary failover does not.
+    /// a dead holder keeps does. Standing by behind a holder that never releases, but renews, does not.
     pub fn made_progress(&self) -> bool {
         self.run.report.progress
     }
@@ -137,7 +137,7 @@ impl Run {
     /// # Panics
     ///
     /// Panics with the events of the run if it did. It also panics if the run was cut short, or if
-    /// one of its pauses or faults never happened, so that a mistake does not pass for safety.
+    /// a pause or a fault never happened or came after the work, so that a mistake does not pass.
     #[track_caller]
     pub fn assert_harmless(&self) {
         assert!(self.verdict() == Verdict::Harmless, "the run did harm:\n\n{self}");

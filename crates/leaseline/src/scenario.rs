@@ -139,6 +139,7 @@ impl Scenario {
     }
 
     /// Sets an option of the [preset](Self::preset), under the name that the library gives it.
+    /// [`Self::with_lease`] overrides the option for the TTL, so start from [`Self::default`].
     pub fn option(self, name: &str, value: impl Into<OptionValue>) -> Self {
         self.set(&format!("/service/preset/{name}"), value.into().0)
     }

@@ -183,7 +183,9 @@ fn a_fault_that_never_happens_does_not_pass_for_a_harmless_one() {
         story().delay("A.write#2", secs(1)),
         story().set("/clients/1/lease/renew_every", "3s").drop("B.renew#70"),
         story().drop("A.acquire#1.try2"),
-        story().shut_down("B", secs(14)),
+        story().shut_down("A", secs(16)),
+        story().crash("A", secs(16)),
+        story().stall_service(secs(30), secs(1)),
         story().crash("A", secs(60)).set("/until", "50s"),
         story().client(Client::new("C").work(secs(1)).pause_at(secs(2), secs(1))),
     ] {

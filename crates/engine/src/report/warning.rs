@@ -18,7 +18,7 @@ pub struct Warning {
 pub enum WarningKind {
     /// The run is the same without this setting.
     IgnoredSetting,
-    /// This pause or fault never happens, so the run does not test it.
+    /// This pause or fault never happens, or comes after the work, so the run does not test it.
     UnusedFault,
     /// This takes effect, but probably not in the way that was meant.
     Caveat,

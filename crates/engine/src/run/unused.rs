@@ -2,32 +2,26 @@
 
 use crate::report::{Warning, WarningKind};
 use crate::run::Run;
-use crate::sim::kernel::{Hop, MessageFault};
+use crate::sim::id::ProcessId;
+use crate::sim::kernel::{Hop, MessageFault, PauseSetup};
 use crate::sim::protocol::Note;
-use crate::trace::{MessageFaultInfo, RecordKind, Role};
+use crate::sim::time::Instant;
+use crate::trace::{FaultInfo, MessageFaultInfo, RecordKind, Role};
 
 impl Run {
-    /// Returns a warning for each pause, message fault and shutdown that did not happen.
+    /// Returns a warning for each pause or fault that did not happen, or came after all work.
     pub(super) fn unused_faults(&self) -> Vec<Warning> {
         let run_info = &self.plan.run_info;
-        let history = &self.report.history;
         let mut warnings = Vec::new();
 
         for (number, pause) in run_info.pauses.iter().enumerate() {
-            if history.pauses.iter().any(|span| usize::from(span.pause) == number) {
-                continue;
-            }
+            let Some(message) = self.why_pause_is_unused(number) else { continue };
             let process = pause.process.index();
             let node = process.saturating_sub(run_info.client_count);
             let owner = match run_info.role(pause.process) {
                 Role::Client => format!("clients[{process}]"),
                 _ if run_info.group.is_some() => format!("group.replicas[{node}]"),
                 _ => format!("service.nodes[{node}]"),
-            };
-            let until = self.plan.until();
-            let message = match self.plan.kernel.pauses[number].at {
-                Some(at) if at > until => format!("has no effect: the run ends at {until}"),
-                _ => "has no effect: the pause does not happen in this run".to_owned(),
             };
             warnings.push(unused(format!("{owner}.pauses[{}]", pause.index), message));
         }
@@ -38,16 +32,70 @@ impl Run {
             warnings.push(unmatched_message(info.index, info.fault, &name, reason));
         }
 
-        // The compiler warns about those that come after the end.
-        for info in run_info.faults.iter().filter(|it| it.is_shutdown && it.at < history.end) {
-            let Some(client) = info.crashed else { continue };
-            let mut notes = history.clients[client.index()].notes.iter();
-            if notes.all(|it| it.note != Note::ShutdownStarted) {
-                let message = format!("{} does not shut down in this run", run_info.name(client));
-                warnings.push(unused(format!("faults[{}].shutdown", info.index), message));
-            }
+        // Some faults of the lock service have several parts.
+        for parts in run_info.faults.chunk_by(|one, next| one.index == next.index) {
+            let path = format!("faults[{}]", parts[0].index);
+            warnings
+                .extend(self.why_fault_is_unused(&parts[0]).map(|message| unused(path, message)));
         }
         warnings
+    }
+
+    fn why_pause_is_unused(&self, number: usize) -> Option<String> {
+        let PauseSetup { process, at, .. } = self.plan.kernel.pauses[number];
+        let mut spans = self.report.history.pauses.iter();
+        let until = self.plan.until();
+        match spans.find(|span| usize::from(span.pause) == number) {
+            None if at.is_some_and(|at| at > until) => {
+                Some(format!("has no effect: the run ends at {until}"))
+            }
+            None => Some("has no effect: the pause does not happen in this run".to_owned()),
+            Some(span) => self
+                .has_finished_before(process, span.range.from)
+                .then(|| format!("comes after {} has finished", self.name(process))),
+        }
+    }
+
+    fn why_fault_is_unused(&self, fault: &FaultInfo) -> Option<String> {
+        let history = &self.report.history;
+        // The compiler has warned about these.
+        if fault.at >= history.end {
+            return None;
+        }
+        if let Some(client) = fault.crashed.filter(|_| fault.is_shutdown)
+            && history.clients[client.index()]
+                .notes
+                .iter()
+                .all(|it| it.note != Note::ShutdownStarted)
+        {
+            return Some(format!("{} does not shut down in this run", self.name(client)));
+        }
+        let has_finished = |client| self.has_finished_before(client, fault.at);
+        match fault.crashed.filter(|it| self.plan.run_info.role(*it) == Role::Client) {
+            Some(client) => has_finished(client)
+                .then(|| format!("comes after {} has finished", self.name(client))),
+            None => self
+                .plan
+                .run_info
+                .clients()
+                .all(has_finished)
+                .then(|| "comes after every client has finished".to_owned()),
+        }
+    }
+
+    /// Returns whether `process` is a client whose program, lease and messages all end before `at`.
+    fn has_finished_before(&self, process: ProcessId, at: Instant) -> bool {
+        let history = &self.report.history;
+        // A Raft group goes on without its clients.
+        let client = history.clients.get(process.index()).filter(|_| history.group.is_none());
+        let Some(client) = client else { return false };
+        let grants = history.grants.iter().filter(|grant| grant.client == process);
+        let mut leases = grants.flat_map(|grant| &grant.held);
+        let mut messages = history.messages.iter().filter(|it| it.name.client == process);
+        client.program_end.is_some_and(|end| end < at)
+            && leases.all(|range| range.to < at)
+            && messages
+                .all(|it| it.arrival.is_some() && it.arrivals().all(|arrival| arrival.at < at))
     }
 
     fn has_sent(&self, info: &MessageFaultInfo) -> bool {
