@@ -298,7 +298,11 @@ pub(super) fn move_step(
     let id = ProcessId(client as u8);
     let starts = &run.report.history.clients[client].steps;
     let position = starts.iter().position(|start| start.step == step);
-    let position = position.filter(|position| *position > 0).ok_or_else(|| not_found("step"))?;
+    let position = position.ok_or_else(|| not_found("step"))?;
+    // A timed loop that opens the program has an operation before its first step.
+    if position == 0 {
+        return move_step(scenario, client, StepId(0), target);
+    }
     let current_start = starts[position].at;
     let previous = starts[position - 1];
     if target == current_start {

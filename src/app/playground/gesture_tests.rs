@@ -500,6 +500,18 @@ fn a_start_can_be_grabbed_wherever_it_was_left() {
 }
 
 #[test]
+fn dragging_the_start_of_a_cron_job_moves_no_tick() {
+    let cron = Playground::new(page("billing-cron"));
+    let moved = Playground::new(cron.drag(&[cron.on_line(B, 0.0), cron.on_line(B, 20.0)]));
+    let starts = moved.app.scenario().clients[1].starts.unwrap();
+    assert!((at(19.0)..at(21.0)).contains(&starts), "{starts}");
+    assert_eq!(moved.app.shown().run().report.history.clients[1].steps[0].at, at(60.0));
+
+    let ring = moved.scene.handle(TimelineItem::Step { process: B, step: StepId(0) }).unwrap();
+    assert_eq!(ring.range.from, starts);
+}
+
+#[test]
 fn a_pause_that_the_playhead_cuts_off_has_no_end_there() {
     let mut app = early_pause();
     app.apply(Command::SetPlayhead(at(3.8)));

@@ -78,14 +78,6 @@ fn one_pause_makes_a_new_cron_job_charge_twice() {
 }
 
 #[test]
-fn moving_the_start_of_a_cron_job_moves_no_tick() {
-    let mut app = cron_job();
-    app.apply(Command::Edit(Edit::MoveStep { client: 1, step: StepId(0), to: at(4000) }));
-    assert_eq!(app.scenario().clients[1].starts, Some(at(4000)));
-    assert_eq!(app.shown().run().report.history.clients[1].steps[0].at, at(60_000));
-}
-
-#[test]
 fn fencing_and_one_pause_turn_a_new_scenario_into_the_textbook_figure() {
     let mut app = new_scenario();
     app.apply(Command::Edit(Edit::Fencing(true)));

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use leaseline_engine::Run;
-use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::id::{ProcessId, RecordId, StepId};
 use leaseline_engine::sim::protocol::MessageName;
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::TimeRange;
@@ -553,6 +553,9 @@ impl<'a> Canvas<'a> {
     ) {
         let frame = self.frame;
         let Some(info) = self.info.steps[client.index()].get(step.step.index()) else { return };
+        if self.history.clients[client.index()].steps.first() == Some(step) {
+            self.add_start_handle(client, step, line);
+        }
         if !frame.shows(step.at) {
             return;
         }
@@ -561,22 +564,35 @@ impl<'a> Canvas<'a> {
         let at = frame.point(step.at, line);
         let around_start = Area::around(at, size::HOVER);
 
-        if self.history.clients[client.index()].steps.first() == Some(step) {
-            let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
-            let mut handle = self.step_handle(client, step, title, around_start);
-            handle.ring = Some(Appearance::for_client(client));
-            if self.layout.steady {
-                self.placer.block(Area::around(at, size::SIGN));
-            }
-            self.add_handle(handle);
-        }
-
         let hover_area = frame.area(range, Span::around(line, size::HOVER)).unwrap_or(around_start);
         let shapes = vec![Shape::rect(hover_area, "reach")];
 
         let title = step_title(frame, name, step, info);
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
+    }
+
+    /// Adds the handle that moves the start of a client, whose first step is `first`.
+    fn add_start_handle(&mut self, client: ProcessId, first: &StepStart, line: Px) {
+        let frame = self.frame;
+        let settings = &self.run.plan.clients[client.index()];
+        // A cron job's first step waits for a tick, which its start does not move.
+        let start = match settings.ticks().next() {
+            Some(_) => StepStart { step: StepId(0), at: settings.starts_at, ..*first },
+            None => *first,
+        };
+        if !frame.shows(start.at) {
+            return;
+        }
+        let name = self.info.name(client);
+        let at = frame.point(start.at, line);
+        let title = format!("{name} starts at {}. Drag to move its start", frame.time(start.at));
+        let mut handle = self.step_handle(client, &start, title, Area::around(at, size::HOVER));
+        handle.ring = Some(Appearance::for_client(client));
+        if self.layout.steady {
+            self.placer.block(Area::around(at, size::SIGN));
+        }
+        self.add_handle(handle);
     }
 
     /// Returns a handle that changes when a step starts.
