@@ -92,7 +92,12 @@ impl Run {
         let grants = history.grants.iter().filter(|grant| grant.client == process);
         let mut leases = grants.flat_map(|grant| &grant.held);
         let mut messages = history.messages.iter().filter(|it| it.name.client == process);
-        client.program_end.is_some_and(|end| end < at)
+        // A process that restarts after its last step only ends again.
+        let last_step = client.steps.last().map(|step| step.record);
+        let mut later_notes = client.notes.iter().filter(|it| Some(it.record) > last_step);
+        let end =
+            later_notes.find(|it| matches!(it.note, Note::ProgramEnded | Note::Exited { .. }));
+        end.is_some_and(|end| end.at < at)
             && leases.all(|range| range.to < at)
             && messages
                 .all(|it| it.arrival.is_some() && it.arrivals().all(|arrival| arrival.at < at))
