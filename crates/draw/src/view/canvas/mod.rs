@@ -10,6 +10,7 @@ pub(super) mod fold;
 pub(super) mod heading;
 pub(super) mod options;
 pub(super) mod series;
+mod step_handle;
 
 use crate::view::geometry::layout::Folding;
 use crate::view::scene::Caption;
@@ -17,7 +18,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use leaseline_engine::Run;
-use leaseline_engine::sim::id::{ProcessId, RecordId, StepId};
+use leaseline_engine::sim::id::{ProcessId, RecordId};
 use leaseline_engine::sim::protocol::MessageName;
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::TimeRange;
@@ -34,7 +35,7 @@ use crate::view::geometry::layout::Layout;
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline, Symbols};
 use crate::view::geometry::metrics::{Metrics, Room};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
-use crate::view::geometry::shape::{Appearance, Class, Depth, Figure, Shape, Subject};
+use crate::view::geometry::shape::{Class, Depth, Figure, Shape, Subject};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
@@ -570,42 +571,6 @@ impl<'a> Canvas<'a> {
         let title = step_title(frame, name, step, info);
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
-    }
-
-    /// Adds the handle that moves the start of a client, whose first step is `first`.
-    fn add_start_handle(&mut self, client: ProcessId, first: &StepStart, line: Px) {
-        let frame = self.frame;
-        let settings = &self.run.plan.clients[client.index()];
-        // A cron job's first step waits for a tick, which its start does not move.
-        let start = match settings.ticks().next() {
-            Some(_) => StepStart { step: StepId(0), at: settings.starts_at, ..*first },
-            None => *first,
-        };
-        if !frame.shows(start.at) {
-            return;
-        }
-        let name = self.info.name(client);
-        let at = frame.point(start.at, line);
-        let title = format!("{name} starts at {}. Drag to move its start", frame.time(start.at));
-        let mut handle = self.step_handle(client, &start, title, Area::around(at, size::HOVER));
-        handle.ring = Some(Appearance::for_client(client));
-        if self.layout.steady {
-            self.placer.block(Area::around(at, size::SIGN));
-        }
-        self.add_handle(handle);
-    }
-
-    /// Returns a handle that changes when a step starts.
-    fn step_handle(
-        &self,
-        client: ProcessId,
-        step: &StepStart,
-        title: String,
-        area: Area,
-    ) -> Handle {
-        let item = TimelineItem::Step { process: client, step: step.step };
-        let test_id = format!("hold-{}-{}", self.info.name(client), step.step.0 + 1);
-        Handle::point(item, test_id, title, step.record, step.at, area)
     }
 
     /// Adds the handle that changes when a client sends a read or write. It lies on the arrow
