@@ -20,7 +20,10 @@ pub(crate) fn differences(scenario: &Scenario, expect: Option<&Expectation>) -> 
     let Run { plan, report, warnings, .. } = scenario.run().expect("a valid scenario");
     let mismatches = compare(expect.expect("an `expect` block"), &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
-    let unused = warnings.iter().filter(|warning| warning.kind == WarningKind::UnusedFault);
+    // An example may show a fault that comes too late, but never one on a message that is not sent.
+    let unused = warnings.iter().filter(|warning| {
+        warning.kind == WarningKind::UnusedFault && warning.path.ends_with(".message")
+    });
     differences.extend(unused.map(ToString::to_string));
     differences
 }
