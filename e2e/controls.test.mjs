@@ -35,9 +35,17 @@ test("the lease's end sets the TTL", async (t) => {
   await swipe(page, await center(knob), earlier);
   assert.equal(await ttl(), "8s", "by touch");
 
+  // On a slow machine, several keys arrive between two renders.
+  await knob.evaluate((handle) => {
+    for (const key of ["ArrowRight", "ArrowRight", "ArrowRight", "ArrowLeft"])
+      handle.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+  });
+  await idle(page);
+  assert.equal(await ttl(), "8.2s", "every key counts");
+
   for (const [key, value] of [
-    ["ArrowRight", "8.1s"],
-    ["Shift+ArrowLeft", "7.1s"],
+    ["ArrowRight", "8.3s"],
+    ["Shift+ArrowLeft", "7.3s"],
     ["End", "never"],
   ]) {
     await page.keyboard.press(key);

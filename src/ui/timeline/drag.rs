@@ -11,8 +11,6 @@
 //! state later.
 
 use crate::app::command::Command;
-use crate::app::document::series::KeyPress;
-use crate::app::edit::Edit;
 use crate::app::playground::intent::Intent;
 use crate::app::playground::snapping::SnapPoint;
 use crate::ui::pending::Scheduled;
@@ -275,13 +273,8 @@ impl Drag {
     }
 
     /// Previews a keyboard adjustment and commits it once the key presses stop.
-    pub(super) fn nudge(
-        this: &Rc<RefCell<Self>>,
-        edit: Edit,
-        key: KeyPress,
-        dispatch: Callback<Command>,
-    ) {
-        dispatch.emit(Command::Nudge(edit, key));
+    pub(super) fn nudge(this: &Rc<RefCell<Self>>, nudge: Command, dispatch: Callback<Command>) {
+        dispatch.emit(nudge);
         let shared = this.clone();
         let timer = Timeout::new(DEBOUNCE_MS, move || {
             shared.borrow_mut().nudge_timer = None;

@@ -40,47 +40,60 @@ impl StageState {
 
     /// Acts on a key. Returns whether the timeline has used it.
     fn handle_key(&self, event: &KeyboardEvent, target: &Element) -> bool {
+        let key = Key::from_event(event, self.props.shortcuts);
+        if let Some(key) = &key
+            && self.adjustment(key, target).is_some()
+        {
+            self.keys.push(key.clone(), event.repeat());
+            self.adjust();
+            return true;
+        }
+
+        // Any other key may cancel the moves, or take the focus to another handle.
+        if event.key() != "Shift" {
+            self.keys.clear();
+        }
         if event.key() == "Escape" && self.drag.borrow_mut().cancel(&self.props.dispatch) {
             return true;
         }
         if let Some(direction) = mark_key(event) {
             return self.go_to_mark(direction);
         }
-        let Some(key) = Key::from_event(event, self.props.shortcuts) else { return false };
-        self.adjust(&key, target) || self.run_shortcut(&key, target)
+        key.is_some_and(|key| self.run_shortcut(&key, target))
     }
 
-    /// Moves the focused knob, item or playhead. Returns whether the key does that.
-    fn adjust(&self, key: &Key, target: &Element) -> bool {
+    /// Returns the command with which a key moves the focused knob, item or playhead, if it does that.
+    fn adjustment(&self, key: &Key, target: &Element) -> Option<Command> {
         let edit = match (self.knob(target), handle_of(target)) {
-            (Some(knob), _) => knob_key(key, knob).map(|slider| Edit::Sliders(vec![slider])),
+            (Some(knob), _) => Edit::Sliders(vec![knob_key(key, knob)?]),
             (None, Some(FocusedHandle::TimelineItem(item, part))) if self.can_edit_items() => {
                 let part = if matches!(key.name.as_str(), "[" | "]") { Part::End } else { part };
-                let change = self
-                    .surface()
-                    .grip(item, part)
-                    .and_then(|grip| item_key(key, grip, self.until()));
-                change.map(|change| gesture_edit(part, change))
+                let grip = self.surface().grip(item, part)?;
+                gesture_edit(part, item_key(key, grip, self.until())?)
             }
-            (None, Some(FocusedHandle::Playhead)) => return self.adjust_playhead(key),
-            _ => None,
+            (None, Some(FocusedHandle::Playhead)) => {
+                // A hidden playhead starts from the end of the axis.
+                let at = self.props.playhead.unwrap_or(self.props.shown.axis_end());
+                return playhead_key(key, at, self.until());
+            }
+            _ => return None,
         };
-
-        let Some(edit) = edit else { return false };
-        let press = KeyPress { name: key.name.clone(), shift: key.shift };
-        Drag::nudge(&self.drag, edit, press, self.props.dispatch.clone());
-        true
+        Some(Command::Nudge(edit, KeyPress { name: key.name.clone(), shift: key.shift }))
     }
 
-    /// Moves the playhead. Returns whether the key does that.
-    fn adjust_playhead(&self, key: &Key) -> bool {
-        // A hidden playhead starts from the end of the axis.
-        let at = self.props.playhead.unwrap_or(self.props.shown.axis_end());
-        let Some(command) = playhead_key(key, at, self.until()) else { return false };
-        self.props.dispatch.emit(command);
-        // A lesson judges the playhead's position once it is committed.
-        self.props.dispatch.emit(Command::Commit);
-        true
+    /// Moves the focused handle by the next key in the queue, if it is that key's turn.
+    pub(super) fn adjust(&self) {
+        let Some(key) = self.keys.pop() else { return };
+        let dispatch = &self.props.dispatch;
+        match web::active_element().and_then(|target| self.adjustment(&key, &target)) {
+            Some(nudge @ Command::Nudge(..)) => Drag::nudge(&self.drag, nudge, dispatch.clone()),
+            Some(command) => {
+                dispatch.emit(command);
+                // A lesson judges the playhead's position once it is committed.
+                dispatch.emit(Command::Commit);
+            }
+            None => {}
+        }
     }
 
     /// Runs the action of a key that applies only where everything can be edited. Returns whether it has one.

@@ -15,6 +15,7 @@ mod exits;
 mod focus;
 mod hover;
 mod key_events;
+mod key_queue;
 mod keys;
 mod pointer;
 mod scene;
@@ -40,6 +41,7 @@ use causal_links::use_causal_links;
 use controls::Controls;
 use drag::Drag;
 use focus::{use_focus_recovery, use_gesture_cleanup, use_new_item_focus};
+use key_queue::use_key_queue;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Folding, Layers, Layout, Point, Pointer, Scene, Strip};
@@ -253,6 +255,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         scene: scene.clone(),
         node: node.clone(),
         drag,
+        keys: use_key_queue(),
         pinned_range,
         hover: hover.setter(),
     });
@@ -267,6 +270,8 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         follow_focus.emit(event.into());
     });
     use_gesture_cleanup(&stage);
+    let rendered = stage.clone();
+    use_effect(move || rendered.adjust());
 
     // Describe the drawing.
     let transcript = Transcript::new(props, &scene);

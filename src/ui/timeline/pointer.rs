@@ -14,6 +14,7 @@ use crate::ui::screen::ScreenPoint;
 use crate::ui::timeline::StageProps;
 use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Threshold};
 use crate::ui::timeline::element::{FocusedHandle, handle_of, number_of, selector};
+use crate::ui::timeline::key_queue::KeyQueue;
 use crate::ui::timeline::touch::blocks_scrolling;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
@@ -47,6 +48,7 @@ pub(super) struct StageState {
     pub(super) scene: Rc<Scene>,
     pub(super) node: NodeRef,
     pub(super) drag: Rc<RefCell<Drag>>,
+    pub(super) keys: KeyQueue,
     /// The time range on display when the drag began. It stays until [`Self::refit`].
     pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
     /// Sets the position of the mouse over the drawing.
@@ -148,6 +150,7 @@ impl StageState {
 
         // Finish any edit that is being made with the keyboard.
         web::leave_field();
+        self.keys.clear();
         self.drag.borrow_mut().commit_nudges(dispatch);
         if self.closes_popover(&press.intent) {
             dispatch.emit(Command::Select(None));
