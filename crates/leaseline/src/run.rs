@@ -47,7 +47,7 @@ pub struct Write {
     pub token: Option<u64>,
     /// What became of it.
     pub decision: Decision,
-    /// Why, such as "token 33 < 34". The wording may change.
+    /// Why, such as "token 33 < fence 34". The wording may change.
     pub reason: String,
     /// Whether it did harm.
     pub is_harmful: bool,

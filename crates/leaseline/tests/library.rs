@@ -185,6 +185,8 @@ fn a_fault_that_never_happens_does_not_pass_for_a_harmless_one() {
         story().drop("A.acquire#1.try2"),
         story().shut_down("A", secs(16)),
         story().crash("A", secs(16)),
+        story().crash("A", secs(1)).restart("A", secs(2), secs(1)),
+        story().partition("A", "storage", secs(16), secs(1)),
         story().client(Client::new("C").work(secs(1))).restart("C", secs(2), secs(1)),
         story().stall_service(secs(30), secs(1)),
         story().crash("A", secs(60)).set("/until", "50s"),

@@ -70,10 +70,17 @@ impl Run {
         {
             return Some(format!("{} does not shut down in this run", self.name(client)));
         }
+        if let Some(process) = fault.crashed.filter(|_| !fault.is_shutdown)
+            && fault.service_fault.is_none()
+            && !self.crashes_at(process, fault.at)
+        {
+            return Some(format!("has no effect: {} is already down", self.name(process)));
+        }
+
         let has_finished = |client| self.has_finished_before(client, fault.at);
-        match fault.crashed.filter(|it| self.plan.run_info.role(*it) == Role::Client) {
-            Some(client) => has_finished(client)
-                .then(|| format!("comes after {} has finished", self.name(client))),
+        let mut clients = self.plan.run_info.clients();
+        match clients.find(|client| has_finished(*client) && affects_only(fault, *client)) {
+            Some(client) => Some(format!("comes after {} has finished", self.name(client))),
             None => self
                 .plan
                 .run_info
@@ -81,6 +88,10 @@ impl Run {
                 .all(has_finished)
                 .then(|| "comes after every client has finished".to_owned()),
         }
+    }
+
+    fn crashes_at(&self, process: ProcessId, at: Instant) -> bool {
+        self.report.history.outages_of(process).any(|outage| outage.range.from == at)
     }
 
     /// Returns whether `process` is a client whose program, lease and messages all end before `at`.
@@ -110,6 +121,14 @@ impl Run {
             label == info.message.label() && self.plan.kernel.fault_applies(label, info.fault, hop)
         })
     }
+}
+
+/// Returns whether a fault takes down `client`, or touches only links of that client.
+fn affects_only(fault: &FaultInfo, client: ProcessId) -> bool {
+    let is_own = |hop: &Hop| hop.from == client || hop.to == client;
+    fault.crashed == Some(client)
+        || fault.slow_link.is_some_and(|slow| is_own(&slow.link))
+        || (!fault.cuts.is_empty() && fault.cuts.iter().all(is_own))
 }
 
 /// Returns the warning about the scenario's fault at `index`, whose message is never sent.
