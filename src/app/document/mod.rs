@@ -173,11 +173,22 @@ impl OpenDocument {
         if scenario.is_fenced() {
             return None;
         }
+
+        let mut next = scenario;
+        for past in self.history.past().take_while(|past| past.has_same_origin(&self.version)) {
+            if past.scenario.is_fenced() {
+                // Going back also removes what the checks relied on, such as a token counter.
+                let mut unfenced =
+                    Scenario { until: next.until, ..Scenario::clone(&past.scenario) };
+                unfenced.remove_fences();
+                return fencing::restored(scenario, &past.scenario).filter(|_| unfenced == **next);
+            }
+            next = &past.scenario;
+        }
+
         // A reload loses the history, but not the document that was opened.
-        let original = Version::new(self.version.source.clone(), self.version.variant.clone()).ok();
-        let past = self.history.past().take_while(|past| past.has_same_origin(&self.version));
-        let fenced = past.chain(&original).find(|past| past.scenario.is_fenced())?;
-        fencing::restored(scenario, &fenced.scenario)
+        let original = Some(self.version.original()).filter(|original| original.is_fenced())?;
+        fencing::restored(scenario, original)
     }
 
     /// Describes the latest change in one sentence.

@@ -117,7 +117,7 @@ impl Version {
     }
 
     /// Returns the scenario as it was before any edits.
-    fn original(&self) -> &Scenario {
+    pub(super) fn original(&self) -> &Scenario {
         let document = &self.source.document;
         let variant = document.variants.iter().find(|it| Some(&it.name) == self.variant.as_ref());
         variant.map_or(&document.scenario, |variant| &variant.scenario)

@@ -51,8 +51,11 @@ pub(in crate::app) fn restored(scenario: &Scenario, earlier: &Scenario) -> Optio
             resource.fence_on = old.fence_on;
         }
     }
+    if restored == *scenario || (rejects_every_write(&restored) && !rejects_every_write(earlier)) {
+        return None;
+    }
     // Any resource that was added in the meantime still needs a check.
-    turned_on(&restored).ok().filter(|_| restored != *scenario)
+    turned_on(&restored).ok()
 }
 
 /// Returns the scenario with fencing on.
@@ -385,6 +388,21 @@ mod tests {
                     let after = Scenario { until: before.until, ..Scenario::clone(app.scenario()) };
                     assert_eq!(after, before, "{}", entry.name);
                 }
+            }
+        }
+    }
+
+    #[test]
+    fn switching_on_again_sets_up_the_tokens_again() {
+        for example in ["two-deposits", "paused-holder"] {
+            for system in System::ALL {
+                let mut app = page(example);
+                app.apply(Command::Edit(Edit::System(*system)));
+                app.apply(Command::Edit(Edit::Fencing(true)));
+                let first = app.scenario().clone();
+                app.apply(Command::Edit(Edit::Fencing(false)));
+                app.apply(Command::Edit(Edit::Fencing(true)));
+                assert_eq!(*app.scenario(), first, "{example} with {}", system.name);
             }
         }
     }
