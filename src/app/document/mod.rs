@@ -34,7 +34,8 @@ pub(crate) struct OpenDocument {
     version: Version,
     history: Rc<History<Version>>,
     preview: Option<Preview>,
-    series: Option<Series>,
+    /// The series that have not yet gone back, oldest first. Each starts where the one before it stopped.
+    series: Vec<Series>,
     /// `version` with `preview` applied.
     shown: Shared<ShownScenario>,
     /// A sentence about the latest change.
@@ -82,7 +83,7 @@ impl OpenDocument {
             version,
             history: Rc::default(),
             preview: None,
-            series: None,
+            series: Vec::new(),
             shown,
             last_change,
             side_effect: None,
@@ -122,12 +123,12 @@ impl OpenDocument {
 
     /// Returns the series that `edit` continues. Each drag stands alone.
     fn series_of(&self, edit: &Edit, gesture: &Gesture) -> Option<&Series> {
-        self.series.as_ref().filter(|it| *gesture != Gesture::Drag && edit.continues(&it.latest))
+        self.series.last().filter(|it| *gesture != Gesture::Drag && edit.continues(&it.latest))
     }
 
     /// Makes the next edit start from the current scenario, whichever control makes it.
     pub(in crate::app) fn end_series(&mut self) {
-        self.series = None;
+        self.series.clear();
     }
 
     /// Returns the scenario to which `edit` applies. Edits hold absolute values, so that is the one
@@ -239,7 +240,7 @@ impl OpenDocument {
     ) -> Result<(), Errors> {
         self.shown = Shared::new(ShownScenario::new(version.scenario.clone())?);
         self.preview = None;
-        self.series = None;
+        self.series.clear();
         self.record(version, description);
         Ok(())
     }
@@ -265,22 +266,29 @@ impl OpenDocument {
         {
             shown = shown.fitted_to_story().unwrap_or(shown);
         }
-        self.series = self.series_after(&edit, &gesture);
+        self.add_to_series(&edit, &gesture);
         self.preview = Some(Preview { edit, gesture, before: self.committed().clone() });
         self.shown = Shared::new(shown);
         Ok(())
     }
 
-    fn series_after(&self, edit: &Edit, gesture: &Gesture) -> Option<Series> {
+    fn add_to_series(&mut self, edit: &Edit, gesture: &Gesture) {
         let key = match gesture {
             Gesture::Key(key) => Some(key),
             Gesture::Other if edit.sets_a_value() => None,
-            _ => return None,
+            _ => return self.end_series(),
         };
-        let start = || Series::new(self.committed().clone(), self.version.edited, edit.clone());
-        let mut series = self.series_of(edit, gesture).cloned().unwrap_or_else(start);
-        series.push(edit.clone(), key, &self.shown.scenario);
-        Some(series)
+        if self.series_of(edit, gesture).is_none() {
+            // Each series keeps a whole run in memory.
+            if self.series.len() == 8 {
+                self.series.remove(0);
+            }
+            let origin = self.committed().clone();
+            self.series.push(Series::new(origin, self.version.edited, edit.clone()));
+        }
+        if let Some(series) = self.series.last_mut() {
+            series.push(edit.clone(), key, &self.shown.scenario);
+        }
     }
 
     /// Merges the pause that is being drawn or dragged with those that it overlaps. Returns the merged
@@ -310,13 +318,13 @@ impl OpenDocument {
     pub(in crate::app) fn commit(&mut self) -> Option<Edit> {
         let Preview { edit, before, .. } = self.preview.take()?;
         let scenario = self.shown.scenario.clone();
-        let ended = self.series.take_if(|series| series.origin.scenario == scenario);
+        let ended = self.series.pop_if(|series| series.origin.scenario == scenario);
         if scenario == self.version.scenario {
             return None;
         }
 
         let description = edit.describe(&scenario);
-        let origin = self.series.as_ref().map_or(&before, |series| &series.origin);
+        let origin = self.series.last().map_or(&before, |series| &series.origin);
         let side_effect = match edit {
             _ if ended.is_some() => None,
             _ if origin.scenario.service.system != scenario.service.system => {
@@ -343,9 +351,10 @@ impl OpenDocument {
     pub(in crate::app) fn cancel(&mut self) -> bool {
         let Some(preview) = self.preview.take() else { return false };
         self.shown = preview.before;
-        if let Some(series) = &mut self.series {
+        if let Some(series) = self.series.last_mut() {
             series.forget_keys();
         }
+        self.series.pop_if(|series| series.origin.scenario == self.version.scenario);
         true
     }
 
@@ -383,7 +392,7 @@ impl OpenDocument {
         if moved {
             description.clone_into(&mut self.last_change);
             self.side_effect = None;
-            self.series = None;
+            self.series.clear();
             self.show_version();
         }
         moved

@@ -3,6 +3,7 @@
 //! An edit can lose information: another lock service drops settings, and a moved pause is no longer
 //! pinned to its step. So no edit has an inverse. Instead, each change of a series is applied to the
 //! scenario from before the first, and the control's old value brings back that scenario.
+//! The series that it had interrupted then goes on.
 
 use std::rc::Rc;
 

@@ -136,7 +136,11 @@ impl Session {
             }
             Control::Contents(new) if !app.scenario().resources.is_empty() => {
                 let old = shown.map(|it| Contents::of(it.scenario(), 0));
-                self.edit(Edit::Contents(0, old.unwrap_or(*new.get(&Contents::ALL))));
+                let choice = old.unwrap_or(*new.get(&Contents::ALL));
+                // A menu does not report the option that it already shows.
+                if choice != Contents::of(app.scenario(), 0) {
+                    self.edit(Edit::Contents(0, choice));
+                }
             }
             Control::Fencing => self.edit(Edit::Fencing(!app.scenario().is_fenced())),
             Control::Switch(which) => {
@@ -174,9 +178,18 @@ impl Session {
         let before = self.app.clone();
         match action {
             Action::Use(control) => self.operate(control, None),
-            Action::ThereAndBack(control) => {
+            Action::ThereAndBack { control, detour } => {
                 self.operate(control, None);
-                if self.app.scenario() != before.scenario() {
+                let there = self.scenario();
+                if there != *before.scenario() {
+                    if let Some(control) = detour {
+                        self.perform(Action::ThereAndBack { control, detour: None });
+                    }
+                    self.operate(control, Some(&before));
+
+                    // The way back is a change too, so it has a way back of its own.
+                    self.operate(control, None);
+                    assert!(self.scenario() == there, "there again");
                     self.operate(control, Some(&before));
                 }
                 assert!(self.app.scenario() == before.scenario(), "there and back");
@@ -254,7 +267,11 @@ enum Control {
 #[derive(Clone, Copy, Debug)]
 enum Action {
     Use(Control),
-    ThereAndBack(Control),
+    ThereAndBack {
+        control: Control,
+        /// A control that goes there and back in between.
+        detour: Option<Control>,
+    },
     AddStep(Index),
     Drag(u64),
     EditInReport,
@@ -278,7 +295,8 @@ fn actions() -> impl Strategy<Value = Action> {
         &[Action::EditInReport, Action::OpenText, Action::Type, Action::RunText, Action::Undo];
     prop_oneof![
         3 => control.clone().prop_map(Action::Use),
-        4 => control.prop_map(Action::ThereAndBack),
+        4 => (control.clone(), prop::option::of(control))
+            .prop_map(|(control, detour)| Action::ThereAndBack { control, detour }),
         1 => any::<Index>().prop_map(Action::AddStep),
         1 => (1..30_u64).prop_map(Action::Drag),
         4 => prop::sample::select(plain),
