@@ -17,10 +17,11 @@ impl Version {
             Some(name) => FigureFile::of_variant(&self.source.document, name),
             None => {
                 let mut file = self.to_json();
+                let has_idle_end = self.has_idle_end();
                 // An edit may have made the lesson invalid, and a figure has none anyway.
-                if let Some(keys) = file.as_object_mut().filter(|_| self.edited) {
+                if let Some(keys) = file.as_object_mut().filter(|_| self.edited || has_idle_end) {
                     keys.retain(|key, _| key != "lesson" && key != "variants");
-                    if self.has_idle_end() {
+                    if has_idle_end {
                         keys.shift_remove("until");
                     }
                 }
@@ -33,8 +34,12 @@ impl Version {
     /// that of an example, or the one that a new scenario takes from the default.
     fn has_idle_end(&self) -> bool {
         let Some(until) = self.scenario.until else { return false };
-        let is_inherited =
-            self.source.name.is_some() || built_in(DEFAULT_SCENARIO).scenario.until == Some(until);
+        let is_example = self.source.name.is_some();
+        // An example or a figure that was only opened stays as its author drew it.
+        if !self.edited && (is_example || self.source.figure_name.is_some()) {
+            return false;
+        }
+        let is_inherited = is_example || built_in(DEFAULT_SCENARIO).scenario.until == Some(until);
         let open_ended = Scenario { until: None, ..Scenario::clone(&self.scenario) };
         let is_shorter = |run: Run| last_event(&run).is_some() && picture_range(&run).to < until;
         is_inherited && open_ended.run().is_ok_and(is_shorter)
