@@ -3,8 +3,8 @@
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::scenario::{Action, Client, Write, WriteElse, step_path};
 use leaseline_engine::sim::protocol::{
-    InFlight, LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection, Outcome,
-    RequestError, RequestKind,
+    CountedFrom, InFlight, LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection,
+    Outcome, RequestError, RequestKind,
 };
 use leaseline_engine::table::{Row, Status};
 use leaseline_engine::{Duration, Run, Scenario, Warning};
@@ -52,8 +52,14 @@ impl Experiment {
         let mut edits = changes_to_stop_in_time(lease);
         let is_on = edits.is_empty();
         if is_on {
-            let keys =
-                ["safety_margin", "loss_detection", "grace_period", "stop_delay", "in_flight"];
+            let keys = [
+                "safety_margin",
+                "counted_from",
+                "loss_detection",
+                "grace_period",
+                "stop_delay",
+                "in_flight",
+            ];
             edits.extend(keys.map(|key| ClientEdit::Lease(key, ValueEdit::Remove)));
             // Some libraries stop in time by default.
             let typical = shown.scenario.service.default_client(lease.ttl);
@@ -138,6 +144,13 @@ fn changes_to_stop_in_time(lease: &LeaseSettings) -> Vec<ClientEdit> {
     set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", "stop");
     set_if(lease.loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
     set_if(lease.loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
+
+    // A new deadline must not start later than the lease. One that is in use may show that mistake.
+    let starts_late =
+        matches!(lease.deadline.counted_from, CountedFrom::Reply | CountedFrom::Renewal);
+    if starts_late && !edits.is_empty() {
+        edits.push(ClientEdit::set("counted_from", "request"));
+    }
     edits
 }
 

@@ -431,6 +431,34 @@ fn a_figure_fits_its_story_unless_the_user_chose_its_end() {
     };
     assert_eq!(figure_end(page(DEFAULT_SCENARIO)), None);
     assert_eq!(figure_end(early_pause()), early_pause().scenario().until);
+
+    // A scenario that is new, or that comes from a link or a file, does not count as edited.
+    let mut app = page(DEFAULT_SCENARIO);
+    app.apply(Command::New);
+    assert_eq!(app.shared_figure().unwrap().scenario().until, None);
+}
+
+#[test]
+fn stop_before_expiry_needs_no_margin() {
+    for system in System::ALL {
+        let mut session = Session::alone(page(DEFAULT_SCENARIO));
+        session.apply(Command::New);
+        session.edit(Edit::System(*system));
+        let switch = Experiment::stop_before_expiry(session.app.shown(), 0);
+        let Some(switch) = switch.filter(|switch| !switch.is_on) else { continue };
+        let made_progress = session.app.shown().run().report.progress;
+        session.edit_program(switch.toggle);
+        assert_eq!(session.app.shown().run().report.progress, made_progress, "{}", system.name);
+
+        let mut file = session.app.document.version().to_json();
+        file["until"] = json!("5m");
+        file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "4m" }]);
+        file["faults"] = json!([{ "at": "5s", "partition": "A" }]);
+        let history = Document::from_value(file).unwrap().scenario.run().unwrap().report.history;
+        let expiry = history.grants[0].held[0].to;
+        let stop = history.clients[0].beliefs[0].range.to;
+        assert!(stop <= expiry, "{}: {stop} is after {expiry}", system.name);
+    }
 }
 
 #[test]
