@@ -310,6 +310,11 @@ test("every gesture has a keyboard equivalent, and its result is announced", asy
   assert.equal(await pauseCount(page), 1);
   await announces(/B starts/, moveBy("hold-B-1", 0.2));
   await announces(/B/, moveBy("hold-B-3", 0.2));
+  for (const key of ["Enter", "Escape"]) {
+    await page.keyboard.press(key);
+    await idle(page);
+  }
+  assert.ok(await isFocused("[data-testid=hold-B-3]"), "the focus returns to a step's handle");
   await announces(/B.*delayed/, moveBy("head-B.write#1", 0.2));
   await announces(/TTL|lease/i, moveBy("control-service-ttl", -0.2));
   await announces(/A.s stale write landed/, activate("fencing"));

@@ -214,10 +214,12 @@ fn all_handles(props: &TimelineProps) -> Html {
     let knob_count = if props.editable { scene.knobs.len() } else { 0 };
     let knobs = (0..knob_count).filter_map(|index| knob(scene, index));
 
+    // This takes one slot even if it is absent. Otherwise Yew would recreate the lanes' handles.
+    let outline = selected.and_then(|item| scene.handle(item)).map(handles::selection);
     html! {
         <>
             <g>{ for lanes }</g>
-            { for selected.and_then(|item| scene.handle(item)).map(handles::selection) }
+            { outline.unwrap_or_default() }
             <g>{ for pauses }</g>
             <g>{ for knobs }</g>
             <g>{ axis }</g>
