@@ -93,6 +93,7 @@ impl Run {
     /// Every effect and every addition must land, from whichever client. Of the plain writes to a
     /// resource, one is enough, so a rejected stale write does not count against a run. A lock that
     /// a dead holder keeps does. Standing by behind a holder that never releases, but renews, does not.
+    /// Nor does work that the end of the run cuts off, although [`Self::assert_progress`] fails on it.
     pub fn made_progress(&self) -> bool {
         self.run.report.progress
     }
@@ -153,6 +154,9 @@ impl Run {
     #[track_caller]
     pub fn assert_progress(&self) {
         assert!(self.made_progress(), "the run did not make progress:\n\n{self}");
+        let mut rows = self.run.report.table.rows.iter();
+        let has_work_left = rows.any(|row| row.status == Status::Missing(Fate::NotSentYet));
+        assert!(!has_work_left, "the run ended too soon to tell:\n\n{self}");
         self.assert_conclusive();
     }
 

@@ -313,3 +313,11 @@ fn calls_take_effect_in_their_order() {
     let faults = json!([{ "drop": { "message": "A.write#1" } }]);
     assert_eq!(file(&scenario.drop("A.write#1"))["faults"], faults);
 }
+
+#[test]
+#[should_panic = "the run ended too soon to tell"]
+fn a_run_that_ends_before_a_client_gives_up_does_not_pass_for_progress() {
+    let client = Client::new("A").acquire().read().work(secs(15)).check_lease().write_plus(1);
+    let scenario = Scenario::with_lease(secs(10)).balance("account", 0, Check::None).client(client);
+    scenario.set("/until", "12s").run().unwrap().assert_progress();
+}
