@@ -52,20 +52,20 @@ impl Experiment {
         let mut edits = changes_to_stop_in_time(lease);
         let is_on = edits.is_empty();
         if is_on {
-            let keys = [
-                "safety_margin",
-                "counted_from",
-                "loss_detection",
-                "grace_period",
-                "stop_delay",
-                "in_flight",
-            ];
+            let keys =
+                ["safety_margin", "loss_detection", "grace_period", "stop_delay", "in_flight"];
             edits.extend(keys.map(|key| ClientEdit::Lease(key, ValueEdit::Remove)));
             // Some libraries stop in time by default.
             let typical = shown.scenario.service.default_client(lease.ttl);
             if typical.loss.in_flight == InFlight::Cancel {
                 edits.push(ClientEdit::set("in_flight", "finish"));
             }
+        } else if lease.deadline.counted_from == CountedFrom::Reply
+            && lease.deadline.safety_margin == Duration::ZERO
+        {
+            // The lease has begun by the time its response arrives.
+            let round_trip = shown.scenario.network.default_one_way().times(2);
+            edits.push(ClientEdit::set("safety_margin", &round_trip.to_string()));
         }
         Some(Self::new(ClientSwitch::StopBeforeExpiry, is_on, edits))
     }
@@ -144,13 +144,6 @@ fn changes_to_stop_in_time(lease: &LeaseSettings) -> Vec<ClientEdit> {
     set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", "stop");
     set_if(lease.loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
     set_if(lease.loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
-
-    // A new deadline must not start later than the lease. One that is in use may show that mistake.
-    let starts_late =
-        matches!(lease.deadline.counted_from, CountedFrom::Reply | CountedFrom::Renewal);
-    if starts_late && !edits.is_empty() {
-        edits.push(ClientEdit::set("counted_from", "request"));
-    }
     edits
 }
 

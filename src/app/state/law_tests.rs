@@ -439,20 +439,21 @@ fn a_figure_fits_its_story_unless_the_user_chose_its_end() {
 }
 
 #[test]
-fn stop_before_expiry_needs_no_margin() {
+fn stop_before_expiry_stops_neither_late_nor_needlessly() {
     for system in System::ALL {
         let mut session = Session::alone(page(DEFAULT_SCENARIO));
-        session.apply(Command::New);
         session.edit(Edit::System(*system));
         let switch = Experiment::stop_before_expiry(session.app.shown(), 0);
         let Some(switch) = switch.filter(|switch| !switch.is_on) else { continue };
-        let made_progress = session.app.shown().run().report.progress;
         session.edit_program(switch.toggle);
-        assert_eq!(session.app.shown().run().report.progress, made_progress, "{}", system.name);
+        // B has waited for most of a TTL, but its job is short.
+        let waiter = &session.app.shown().run().report.history.clients[1];
+        assert!(waiter.beliefs.len() <= 1, "{}: B has started over", system.name);
 
         let mut file = session.app.document.version().to_json();
         file["until"] = json!("5m");
         file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "4m" }]);
+        file["clients"][0]["pauses"] = json!([]);
         file["faults"] = json!([{ "at": "5s", "partition": "A" }]);
         let history = Document::from_value(file).unwrap().scenario.run().unwrap().report.history;
         let expiry = history.grants[0].held[0].to;
