@@ -186,11 +186,6 @@ impl Questionnaire {
     ///
     /// Fails if the library or the lock service rejects the settings.
     pub fn design(&self) -> Result<Scenario, Errors> {
-        let has_key = self.checks().contains(&Check::IdempotencyKey);
-        if self.every.is_some() && has_key && self.work != Work::Effect {
-            let message = "On a schedule, an idempotency key is modeled only for work that sends or charges something.";
-            return Err(Errors::single("", message));
-        }
         let mut design = self.draft();
         // This is not an answer, but follows from the lock's settings.
         design.clients[RIVAL.index()].starts =
@@ -327,9 +322,9 @@ impl Questionnaire {
             };
             service.configure(&Vec::from_iter(token.settings.iter().filter(is_free).copied()));
         }
-        // A queue has one job, which it may deliver to both workers.
-        let shares_job =
-            self.work == Work::Effect || (self.work == Work::Update && service.is_job_queue());
+        // A queue may deliver its one job to both workers, and the nodes of a cron job run the same code.
+        let has_one_update = service.is_job_queue() || self.every.is_some();
+        let shares_job = self.work == Work::Effect || (self.work == Work::Update && has_one_update);
         let rival_job = if shares_job { HOLDER_JOB } else { RIVAL_JOB };
         let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
         Scenario {

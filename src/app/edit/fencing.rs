@@ -239,7 +239,7 @@ pub(super) fn set_keys(
     }
 
     if resource.initial.is_some() {
-        let refusal = "The rounds of a periodic loop cannot have separate keys.";
+        let refusal = "The program is too long to give each addition its own key.";
         *scenario = with_keyed_additions(scenario, index).ok_or(EditError(refusal.to_owned()))?;
     }
     add_check(scenario, index, Check::IdempotencyKey);

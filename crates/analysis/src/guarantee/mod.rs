@@ -160,6 +160,8 @@ pub enum Gap {
     CountedTwice,
     /// A queue can give the job to another worker after its addition has been applied.
     Redelivered,
+    /// Another node can run a round of a scheduled job after its addition has been applied.
+    RoundRepeated,
     /// A consumer can lose its partition between an addition and the commit of its offset. The
     /// search cannot show this, because records are not simulated.
     OffsetUncommitted,

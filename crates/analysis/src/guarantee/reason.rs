@@ -228,6 +228,9 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
         Gap::Redelivered => {
             format!("The queue can deliver the job again after {write} has succeeded.")
         }
+        Gap::RoundRepeated => {
+            format!("A node that is late can run the same round again after {write} has succeeded.")
+        }
         Gap::OffsetUncommitted => format!(
             "If {client} pauses between its write and its offset commit, its successor gets the \
              same record and counts it again."

@@ -346,6 +346,7 @@ impl<'a> Analysis<'a> {
 
     /// Requires that nobody computes an addition afresh once it has been applied.
     fn sent_once(&self, site: &AccessSite<'_>, write: &WriteOp, deposit: DepositId) -> Conditions {
+        require(deposit.round.is_none(), Gap::RoundRepeated)?;
         require(deposit.owner.is_some(), Gap::Redelivered)?;
 
         let service = self.plan.coordinator.lock();

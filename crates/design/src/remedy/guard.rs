@@ -6,7 +6,7 @@
 //! A write is *blind* if its value does not depend on an earlier read. The *vocabulary* holds the
 //! lock service's own terms and settings.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
 use leaseline_analysis::Analyze as _;
@@ -19,6 +19,7 @@ use leaseline_engine::scenario::{
     Action, Client, FenceOn, Resource, Scenario, ServedBy, Step, Write, WriteElse,
 };
 use leaseline_engine::trace::describe::leading_name;
+use leaseline_engine::trace::{AdditionInfo, WriteStep};
 use leaseline_engine::verdict::FindingId;
 
 use crate::remedy::editor::{
@@ -253,7 +254,10 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         .filter(|check| !check.is_noop() && *check != Check::IdempotencyKey);
     resource.check =
         Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
-    let work = if is_queue {
+    let shares_rounds = plan.run_info.additions.values().any(|it| it.deposit.round.is_some());
+    let work = if shares_rounds {
+        "round"
+    } else if is_queue {
         "job"
     } else if is_consumer {
         "record"
@@ -261,8 +265,11 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         "update"
     };
     let title = format!("Send an idempotency key that names the {work}{}", editor.destination());
-    let mut note =
-        "Every attempt sends the same key, but each separate update has its own.".to_owned();
+    let mut note = String::from(if shares_rounds {
+        "Every node must send the same key, so build it from the time at which the round was due."
+    } else {
+        "Every attempt sends the same key, but each separate update has its own."
+    });
     if editor.scenario.guarantee().is_ok_and(|it| it.has_jobs()) {
         note += " Keys only make a rerun safe: someone must still rerun each unfinished job.";
     }
@@ -270,44 +277,56 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
     Some(title)
 }
 
-/// Returns a copy in which each addition to the resource at `index` has an idempotency key.
-/// Returns `None` if a periodic loop writes to it, because its rounds would share one key.
+/// Returns a copy in which each addition to the resource at `index` has an idempotency key. Clients
+/// that share an addition send the same key. Returns `None` if the copy would be invalid.
 pub fn with_keyed_additions(scenario: &Scenario, index: usize) -> Option<Scenario> {
     let target = Target::new(scenario, index)?;
-    let is_queue = scenario.service.is_job_queue();
     let mut keyed = scenario.clone();
     for client in &mut keyed.clients {
-        client.steps = unroll_writes(&client.steps, &target)?;
-        let is_worker = is_queue && any_step(&client.steps, &is_acquire);
-        let owner = if is_worker { "job" } else { &client.name };
+        client.steps = unroll_writes(&client.steps, &target);
+    }
 
-        let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
-        let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
-        for (index, write) in additions.enumerate() {
-            write.idempotency_key = Some(format!("{owner} {}", index + 1));
+    let run_info = compile(&keyed).ok()?.plan.run_info;
+    let resource = run_info.resources().nth(index)?;
+    let mut job_numbers = BTreeMap::new();
+    for (id, client) in run_info.clients().zip(&mut keyed.clients) {
+        // A key gets its round's number in the run, so a step needs only the key of its first round.
+        let compiled = run_info.programs[id.index()].writes.iter();
+        let first_rounds = compiled.filter(|write| write.resource == resource && write.round == 0);
+        for (write, info) in target.writes_in(&mut client.steps).into_iter().zip(first_rounds) {
+            let step = WriteStep { client: id, n: info.n };
+            let Some(AdditionInfo { deposit, .. }) = run_info.additions.get(&step) else {
+                continue;
+            };
+            write.idempotency_key = Some(if deposit.owner.is_some() {
+                format!("{} {}", client.name, deposit.index + 1)
+            } else {
+                let period = deposit.round.map(|round| round.period);
+                let next = job_numbers.len() + 1;
+                format!("job {}", job_numbers.entry((period, deposit.index)).or_insert(next))
+            });
         }
     }
     Some(keyed)
 }
 
-/// Writes out the rounds of each loop that writes to `target`, so that each can have its own key.
-/// Returns `None` if such a loop is periodic, which plain steps cannot express.
-fn unroll_writes(steps: &[Step], target: &Target) -> Option<Vec<Step>> {
+/// Writes out the rounds of each untimed loop that writes to `target`, so that each can have its
+/// own key.
+fn unroll_writes(steps: &[Step], target: &Target) -> Vec<Step> {
     let mut unrolled = Vec::new();
-    for step in steps {
-        match &step.action {
-            Action::Repeat { times, every, steps: body }
-                if any_step(body, &|step| target.is_written_by(step)) =>
-            {
-                let round = unroll_writes(body, target).filter(|_| every.is_none())?;
-                for _ in 0..*times {
-                    unrolled.extend_from_slice(&round);
-                }
+    for mut step in steps.iter().cloned() {
+        if let Action::Repeat { times, every, steps: body } = &mut step.action
+            && any_step(body, &|step| target.is_written_by(step))
+        {
+            *body = unroll_writes(body, target);
+            if every.is_none() {
+                (0..*times).for_each(|_| unrolled.extend_from_slice(body));
+                continue;
             }
-            _ => unrolled.push(step.clone()),
         }
+        unrolled.push(step);
     }
-    Some(unrolled)
+    unrolled
 }
 
 /// Adds a late, undisturbed copy of each client whose job is left half done. That is safe only if

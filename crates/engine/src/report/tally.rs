@@ -8,7 +8,7 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::Outcome;
 use crate::sim::time::Instant;
 use crate::trace::history::ClientStatus;
-use crate::trace::{PieceId, RunInfo, WriteInfo, WriteStep};
+use crate::trace::{PieceId, RoundId, RunInfo, WriteInfo, WriteStep};
 use crate::verdict::FindingId;
 
 /// The pieces of work of a run. A Raft group has none.
@@ -102,7 +102,8 @@ impl Piece {
         if let PieceState::NotDone(failure) = self.state { Some(failure) } else { None }
     }
 
-    fn round(&self, run_info: &RunInfo) -> Option<u32> {
+    /// Returns the round of the scheduled job that the piece belongs to, if any.
+    pub fn round(&self, run_info: &RunInfo) -> Option<RoundId> {
         let WriteStep { client, n } = self.writes[0];
         Some(run_info.write_info(client, n)?.tick?.round)
     }
@@ -141,10 +142,10 @@ impl Tally {
 
         // A round has the least state among its pieces.
         let mut states = BTreeMap::new();
-        for (piece, index) in self.pieces.iter().zip(0..) {
+        for (index, piece) in self.pieces.iter().enumerate() {
             let is_counted = unit == Unit::Update || unit == self.unit(run_info, piece);
             if is_counted && piece.state != PieceState::NotOwed {
-                let key = piece.round(run_info).filter(|_| unit == Unit::Round).unwrap_or(index);
+                let key = piece.round(run_info).filter(|_| unit == Unit::Round).ok_or(index);
                 let state = states.entry(key).or_insert(piece.state);
                 *state = piece.state.min(*state);
             }

@@ -115,11 +115,19 @@ impl ProgramInfo {
     }
 }
 
+/// A round of a scheduled job. It is the same for every client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RoundId {
+    /// The time between two ticks. Jobs with different periods have no round in common.
+    pub period: Duration,
+    /// The number of the round, from 1.
+    pub number: u32,
+}
+
 /// The start of one round of a scheduled job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Tick {
-    /// The number of the round, from 1. It is the same for every client.
-    pub(crate) round: u32,
+    pub(crate) round: RoundId,
     /// The earliest time at which the round can be due.
     pub(crate) at: Instant,
     /// Whether the client leaves the round to another one that has the lock.
@@ -134,7 +142,7 @@ pub struct WriteInfo {
     /// The resource that applies it.
     pub resource: ProcessId,
     /// The number of times that a loop has run the same step before.
-    pub(crate) round: u16,
+    pub round: u16,
     /// The innermost round of a repeat that contains the write.
     pub(crate) enclosing_round: Option<Round>,
     /// The tick of the outermost scheduled job that contains the write.
@@ -179,10 +187,15 @@ pub struct AdditionInfo {
 /// An addition that a number must include at most once, however often it is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DepositId {
-    /// The client that makes it, or `None` if it belongs to a queue's job, which any worker can run.
+    /// The client that makes it, or `None` if any of several may: it belongs to a queue's job, or
+    /// to a shared round.
     pub owner: Option<ProcessId>,
-    /// The number of additions before it in the program.
-    pub(crate) index: u16,
+    /// The resource that holds the number.
+    pub(crate) resource: ProcessId,
+    /// Its round, if that is shared. Clients share a round if they use `try_acquire` in it.
+    pub round: Option<RoundId>,
+    /// The number of additions to the resource before it in that round, or else in the program.
+    pub index: u16,
 }
 
 /// A period in which one client cannot reach the lock service.

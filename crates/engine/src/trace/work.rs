@@ -1,7 +1,7 @@
 //! The work that a write stands for.
 
 use crate::sim::id::{KeyId, ProcessId, ResourceId, ValueId};
-use crate::trace::{DepositId, RunInfo, WriteInfo, WriteStep};
+use crate::trace::{DepositId, RoundId, RunInfo, WriteInfo, WriteStep};
 
 /// What a write does. Writes that do the same work at one resource stand in for each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,10 +18,8 @@ pub(crate) enum Work {
 pub(crate) enum PieceId {
     /// One effect or one addition.
     Single(Work),
-    /// The addition with this index in a round that only one client is meant to run.
-    SharedAddition { round: u32, index: usize },
     /// The overwrites and log entries of one round of a scheduled job.
-    Round(u32),
+    Round(RoundId),
     /// All other overwrites and log entries, and everything that a leader writes.
     Plain,
 }
@@ -36,6 +34,10 @@ impl Work {
         let key = write.key.filter(|_| run_info.checks_keys(write.resource));
         match (key, run_info.additions.get(&step)) {
             _ if run_info.has_effects(write.resource) => Self::Effect(value),
+            // A round is the same work even if its nodes disagree on the key.
+            (_, Some(addition)) if addition.deposit.round.is_some() => {
+                Self::Deposit(addition.deposit)
+            }
             (Some(key), _) => Self::Keyed(key, value),
             (None, Some(addition)) => Self::Deposit(addition.deposit),
             (None, None) => Self::Unique(step),
@@ -51,18 +53,10 @@ impl PieceId {
         write: &WriteInfo,
         leads: bool,
     ) -> Self {
-        let adds = |write: &WriteInfo| run_info.addition(client, write.n).is_some();
+        let adds = run_info.addition(client, write.n).is_some();
         match write.tick {
             None if leads && write.enclosing_round.is_some() => Self::Plain,
-            Some(tick) if tick.is_shared && adds(write) => {
-                let earlier = &run_info.programs[client.index()].writes[..usize::from(write.n) - 1];
-                let in_round = earlier.iter().rev().take_while(|it| it.tick == write.tick);
-                Self::SharedAddition {
-                    round: tick.round,
-                    index: in_round.filter(|it| adds(it)).count(),
-                }
-            }
-            _ if adds(write) || run_info.has_effects(write.resource) => {
+            _ if adds || run_info.has_effects(write.resource) => {
                 Self::Single(Work::of(run_info, WriteStep { client, n: write.n }, write))
             }
             Some(tick) => Self::Round(tick.round),

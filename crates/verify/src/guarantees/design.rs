@@ -271,6 +271,9 @@ impl Generator {
     fn try_schedule(&mut self) {
         let every = format!("{}ms", self.scale_ms * self.rng.u64(1..4));
         let mut file = self.file.clone();
+        if self.usages.contains(&Usage::Deposit) && !one_in(&mut self.rng, 3) {
+            self.share_deposits(&mut file);
+        }
         for client in file["clients"].as_array_mut().expect("a list of clients") {
             let round = client["steps"].take();
             client["steps"] = json!([{ "repeat": { "times": 2, "every": every, "steps": round } }]);
@@ -278,6 +281,32 @@ impl Generator {
         if let Some(design) = parse(&file).filter(is_covered) {
             self.design = design;
             self.file = file;
+        }
+    }
+
+    /// Gives every client the first one's program, and has it try the lock only once. Most such
+    /// designs also get idempotency keys, which may or may not be the same on every client.
+    fn share_deposits(&mut self, file: &mut Value) {
+        let has_keys = !one_in(&mut self.rng, 3);
+        let shares_keys = !one_in(&mut self.rng, 4);
+        let mut program = file["clients"][0]["steps"].clone();
+        program[0] = json!({ "try_acquire": {} });
+
+        let clients = file["clients"].as_array_mut().expect("a list of clients");
+        for (client, name) in clients.iter_mut().zip(CLIENTS) {
+            client["steps"] = program.clone();
+            let owner = if shares_keys { "job" } else { name };
+            let mut writes = Vec::new();
+            collect_writes(&mut client["steps"], &mut writes);
+            for (index, write) in writes.into_iter().enumerate().filter(|_| has_keys) {
+                write["idempotency_key"] = json!(format!("{owner} {index}"));
+            }
+        }
+        for resource in file["resources"].as_array_mut().expect("a list of resources") {
+            let checks = resource["check"].as_array_mut().expect("a list of checks");
+            if has_keys && !checks.contains(&json!("idempotency-key")) {
+                checks.insert(0, json!("idempotency-key"));
+            }
         }
     }
 

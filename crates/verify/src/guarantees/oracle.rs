@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leaseline_engine::model::client::OpKind;
+use leaseline_engine::model::client::{ClientSettings, Op, OpKind};
 use leaseline_engine::model::resource::ResourceKind;
 use leaseline_engine::run::Plan;
 use leaseline_engine::sim::id::{KeyId, ProcessId};
@@ -28,6 +28,8 @@ pub enum Damage {
     DoneTwice,
     /// A number includes the same addition twice.
     AddedTwice,
+    /// A number has grown by more than the rounds of its cron job can account for.
+    RoundAddedTwice,
 }
 
 /// Collects the applied writes of one run.
@@ -62,9 +64,10 @@ impl Term {
         let client = write.client;
         let n = write.request.n;
         let adds = |n: &u16| plan.run_info.addition(client, *n).is_some();
-        let is_queue = plan.coordinator.lock().is_some_and(|it| it.system.keyword == "job-queue");
-        if is_queue && plan.clients[client.index()].behavior.acquires && adds(&n) {
-            Self::Job((1..n).filter(adds).count())
+        if is_queue(plan) && plan.clients[client.index()].behavior.acquires && adds(&n) {
+            let writes = &plan.run_info.programs[client.index()].writes;
+            let resource = |n: u16| writes[usize::from(n) - 1].resource;
+            Self::Job((1..n).filter(adds).filter(|other| resource(*other) == resource(n)).count())
         } else {
             Self::Step { client, n }
         }
@@ -84,7 +87,7 @@ impl Oracle {
                 if kind != ResourceKind::Effects && overwrites_later_grant(write, earlier) {
                     damage.insert(Damage::OldData);
                 }
-                // `wrong_sum` judges the additions.
+                // Additions are judged below, by their sum.
                 let is_addition = plan.run_info.addition(write.client, write.request.n).is_some();
                 if !is_addition && misses_other_client(plan, write, earlier) {
                     damage.insert(Damage::LostUpdate);
@@ -93,7 +96,13 @@ impl Oracle {
                     damage.insert(Damage::DoneTwice);
                 }
             }
-            damage.extend(self.wrong_sum(plan, writes));
+            if plan.clients.iter().any(|client| adds_in_turns(client, index)) {
+                let limit = most_that_rounds_add(plan, index);
+                let is_too_much = limit.is_some_and(|limit| total_added(plan, writes) > limit);
+                damage.extend(is_too_much.then_some(Damage::RoundAddedTwice));
+            } else {
+                damage.extend(self.wrong_sum(plan, writes));
+            }
         }
         damage
     }
@@ -128,6 +137,64 @@ impl Oracle {
         }
         None
     }
+}
+
+/// Returns the amount of each write to a resource, or `None` for a write that adds nothing.
+fn amounts(ops: &[Op], resource: usize) -> impl Iterator<Item = Option<i64>> {
+    ops.iter().filter_map(move |op| match &op.kind {
+        OpKind::Write(write) if write.store.index() == resource => Some(write.add),
+        _ => None,
+    })
+}
+
+/// Returns whether a client may leave some of its additions to whoever has the lock at a tick.
+fn adds_in_turns(client: &ClientSettings, resource: usize) -> bool {
+    client.program.iter().enumerate().any(|(start, op)| {
+        let OpKind::AwaitRound(round) = op.kind else { return false };
+        let body = &client.program[start..usize::from(round.end)];
+        body.iter().any(|op| matches!(op.kind, OpKind::TryAcquire { .. }))
+            && amounts(body, resource).any(|amount| amount.is_some())
+    })
+}
+
+/// Returns the number of rounds times the amount of one. Returns `None` unless all clients are nodes
+/// of one cron job, which makes the same deposits in each round and writes nothing else.
+fn most_that_rounds_add(plan: &Plan, resource: usize) -> Option<i64> {
+    let mut rounds = BTreeSet::new();
+    let mut periods = BTreeSet::new();
+    let mut deposits = BTreeSet::new();
+    for client in &plan.clients {
+        let OpKind::AwaitRound(first) = client.program.first()?.kind else { return None };
+        let body = &client.program[..usize::from(first.end)];
+        let is_only_job = body.len() * client.ticks().count() == client.program.len();
+        if !is_only_job || !adds_in_turns(client, resource) {
+            return None;
+        }
+        rounds.extend(client.ticks().map(|tick| tick.round));
+        periods.insert(first.every);
+        deposits.insert(amounts(body, resource).collect::<Option<Vec<_>>>()?);
+    }
+
+    let amounts = deposits.first()?;
+    let is_one_job = periods.len() == 1 && deposits.len() == 1 && !is_queue(plan);
+    let only_grows = amounts.iter().all(|amount| *amount > 0);
+    (is_one_job && only_grows).then(|| rounds.len() as i64 * amounts.iter().sum::<i64>())
+}
+
+/// Returns the final number less the initial one. All of `writes` must be additions.
+fn total_added(plan: &Plan, writes: &[Decision]) -> i64 {
+    // Indexed by version.
+    let mut totals = vec![0];
+    for write in writes {
+        let read = totals[write.computed_from.unwrap_or(0) as usize];
+        let amount = plan.run_info.addition(write.client, write.request.n).expect("an addition");
+        totals.push(read + amount);
+    }
+    totals[writes.len()]
+}
+
+fn is_queue(plan: &Plan) -> bool {
+    plan.coordinator.lock().is_some_and(|lock| lock.system.keyword == "job-queue")
 }
 
 /// Returns whether `write` is blind, and follows a write that was sent under a later grant.

@@ -1,7 +1,7 @@
 //! Detects an addition that is counted twice in a register's number, or that an old write erases.
 //!
 //! A write step with `add` is one *deposit*, however often it is retried, delivered or run again.
-//! The workers of a job queue share their deposits; see [`DepositId`].
+//! The workers of a queue and the nodes of a cron job share their deposits; see [`DepositId`].
 //!
 //! Any write without `add` is a *set*. Each accepted write gives the register a new version, and an
 //! addition computes its sum from the version that its client last saw, its *base*.

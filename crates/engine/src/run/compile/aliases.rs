@@ -10,27 +10,50 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::model::client::{ClientSettings, OpKind};
 use crate::model::resource::ResourceKind;
 use crate::sim::id::{KeyId, ResourceId, ValueId};
-use crate::trace::{Alias, Aliases, RunInfo};
+use crate::trace::{Alias, Aliases, RunInfo, WriteStep};
 
 /// Finds the aliases in the clients' programs.
 pub(super) fn find(clients: &[ClientSettings], run_info: &RunInfo) -> Aliases {
-    // A queue's workers make the same deposits, even if their amounts differ.
-    let shares_deposits = run_info.additions.values().any(|it| it.deposit.owner.is_none());
     let mut entries = Vec::new();
-    for (index, resource) in run_info.resources().enumerate() {
-        let has_shared_deposits = shares_deposits && run_info.numeric(resource).is_some();
-        if run_info.kinds[index] != ResourceKind::Register || has_shared_deposits {
-            entries.extend(resource_aliases(clients, ResourceId(index as u8)));
+    for (kind, index) in run_info.kinds.iter().zip(0..) {
+        let resource = ResourceId(index);
+        let mut values = values_by_key(clients, resource);
+        if *kind == ResourceKind::Register {
+            // Clients that share a deposit make the same one, even if their amounts differ.
+            values.retain(|key, values| {
+                values.len() > 1 && names_one_deposit(run_info, resource, *key)
+            });
         }
+        entries.extend(resource_aliases(resource, values));
     }
     Aliases::new(entries)
 }
 
+/// Returns whether all writes with `key` make the same deposit.
+fn names_one_deposit(run_info: &RunInfo, resource: ResourceId, key: KeyId) -> bool {
+    let resource = run_info.resource(resource);
+    let mut deposits = BTreeSet::new();
+    for (client, program) in run_info.clients().zip(&run_info.programs) {
+        for write in
+            program.writes.iter().filter(|it| it.resource == resource && it.key == Some(key))
+        {
+            let Some(addition) = run_info.additions.get(&WriteStep { client, n: write.n }) else {
+                return false;
+            };
+            deposits.insert(addition.deposit);
+        }
+    }
+    deposits.len() == 1
+}
+
 /// Returns the aliases at one resource, sorted by value.
-fn resource_aliases(clients: &[ClientSettings], resource: ResourceId) -> Vec<Alias> {
+fn resource_aliases(
+    resource: ResourceId,
+    values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
+) -> Vec<Alias> {
     // A disjoint-set forest in which each value points to a lower one, or to itself.
     let mut forest: BTreeMap<ValueId, Alias> = BTreeMap::new();
-    for (key, values) in values_by_key(clients, resource) {
+    for (key, values) in values_by_key {
         if values.len() < 2 {
             continue;
         }

@@ -26,7 +26,8 @@ use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{
-    AdditionInfo, DepositId, PauseInfo, ProgramInfo, StepInfo, Tick, WriteInfo, WriteStep,
+    AdditionInfo, DepositId, PauseInfo, ProgramInfo, RoundId, RunInfo, StepInfo, Tick, WriteInfo,
+    WriteStep,
 };
 
 impl<'a> Compiler<'a> {
@@ -111,22 +112,59 @@ impl<'a> Compiler<'a> {
             program.push(Op { kind, n: op.n, source: op.source });
         }
         mark_last_writes(&mut program, flat);
-        self.record_additions(process, &program);
+        self.record_additions(process, &program, client.starts.unwrap_or_default());
+        self.separate_rounds_with_one_key(process, &mut program);
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         program
     }
 
     /// Assigns each of a client's additions to a deposit.
-    fn record_additions(&mut self, client: ProcessId, program: &[Op]) {
+    fn record_additions(&mut self, client: ProcessId, program: &[Op], starts: Instant) {
         let is_queue_worker =
             self.run_info.release_completes_job && program.iter().any(|op| op.kind.is_acquire());
-        let owner = (!is_queue_worker).then_some(client);
-        let mut deposit = DepositId { owner, index: 0 };
+        let mut counts = BTreeMap::new();
+        for (op, tick) in program.iter().zip(ticks(program, starts)) {
+            let OpKind::Write(WriteOp { add: Some(amount), store, .. }) = op.kind else { continue };
+            // A queue has one job, however often its workers ask for it.
+            let round =
+                tick.filter(|tick| tick.is_shared && !is_queue_worker).map(|tick| tick.round);
+            let owner = (!is_queue_worker && round.is_none()).then_some(client);
+            let resource = self.run_info.resource(store);
+            let count = counts.entry((resource, round)).or_insert(0);
+            let deposit = DepositId { owner, resource, round, index: *count };
+            *count += 1;
+
+            let step = WriteStep { client, n: op.n };
+            self.run_info.additions.insert(step, AdditionInfo { deposit, amount });
+        }
+    }
+
+    /// Gives an addition of a shared round its own value ID if an earlier client uses its key for a
+    /// different one. That is a key collision, even if the amounts are equal.
+    fn separate_rounds_with_one_key(&mut self, client: ProcessId, program: &mut [Op]) {
+        let RunInfo { programs, additions, values, .. } = &mut self.run_info;
+        let shared_deposit = |client, n| {
+            let deposit = additions.get(&WriteStep { client, n })?.deposit;
+            deposit.round.map(|_| deposit)
+        };
+
+        let mut deposits_by_key = BTreeMap::new();
+        for (earlier, index) in programs.iter().zip(0..) {
+            for write in &earlier.writes {
+                if let Some(key) = write.key
+                    && let Some(deposit) = shared_deposit(ProcessId(index), write.n)
+                {
+                    deposits_by_key.entry((deposit.resource, key)).or_insert(deposit);
+                }
+            }
+        }
         for op in program {
-            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = op.kind {
-                let step = WriteStep { client, n: op.n };
-                self.run_info.additions.insert(step, AdditionInfo { deposit, amount });
-                deposit.index += 1;
+            if let OpKind::Write(WriteOp { key: Some(key), value, .. }) = &mut op.kind
+                && let Some(deposit) = shared_deposit(client, op.n)
+                && deposits_by_key.get(&(deposit.resource, *key)).is_some_and(|it| *it != deposit)
+            {
+                values.push(values[usize::from(value.0)].clone());
+                *value = ValueId(values.len() as u16 - 1);
             }
         }
     }
@@ -363,32 +401,28 @@ impl<'a> Compiler<'a> {
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let retry_from = preceding.iter().rposition(reads_store).unwrap_or(own_index);
 
-        // Each round has effects of its own, which are the same for every client.
-        let has_effects = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Effects);
-        let suffix = if has_effects { round_suffix(rounds) } else { String::new() };
-        let is_later_round = rounds.iter().any(|round| round.is_scheduled && round.index > 0);
         let is_log = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Log);
-        let pitfall = match write.idempotency_key {
-            Some(_) => Some("all rounds share one idempotency key"),
-            None => is_log.then_some("a round that runs twice does not count as harm"),
-        };
-        if let Some(pitfall) = pitfall.filter(|_| is_later_round && !has_effects) {
+        let has_effects = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Effects);
+        let must_happen_once = has_effects || (is_log && write.idempotency_key.is_some());
+        let is_later_round = rounds.iter().any(|round| round.is_scheduled && round.index > 0);
+        if is_log && is_later_round && !must_happen_once {
             let path = format!("resources[{}].kind", store.index());
             if self.warnings.iter().all(|warning| warning.path != path) {
-                self.warn(
-                    WarningKind::Caveat,
-                    path,
-                    &format!("{pitfall}, unless this is \"effects\""),
-                );
+                let pitfall =
+                    "a round that runs twice does not count as harm, unless this is \"effects\"";
+                self.warn(WarningKind::Caveat, path, pitfall);
             }
         }
 
+        // Each round has keys and effects of its own, which are the same for every client.
+        let suffix = round_suffix(rounds);
         let keys = &mut self.run_info.keys;
         let key = write.idempotency_key.as_ref().map(|key| format!("{key}{suffix}"));
         let key = key.map(|key| KeyId(intern(keys, &key)));
         let text = match write.add {
             Some(amount) if write.value.is_empty() => format!("{amount:+}"),
-            _ => format!("{}{suffix}", write.value),
+            _ if must_happen_once => format!("{}{suffix}", write.value),
+            _ => write.value.clone(),
         };
 
         // Equal texts normally share a value ID, and the monitors take the same value under the
@@ -443,7 +477,7 @@ fn ticks(program: &[Op], starts: Instant) -> Vec<Option<Tick>> {
             let body = index..usize::from(round.end);
             let tries_once = |op: &Op| matches!(op.kind, OpKind::TryAcquire { .. });
             ticks[body.clone()].fill(Some(Tick {
-                round: round.number(),
+                round: RoundId { period: round.every, number: round.number() },
                 at: round
                     .tick
                     .map_or(starts + round.every.times(round.index.into()), |tick| tick.at),
@@ -454,7 +488,7 @@ fn ticks(program: &[Op], starts: Instant) -> Vec<Option<Tick>> {
     ticks
 }
 
-/// Returns what tells the effects of a later round from those of the first, such as " (round 2)".
+/// Returns what tells the work of a later round from that of the first, such as " (round 2)".
 fn round_suffix(rounds: &[TimedRound]) -> String {
     if rounds.iter().all(|round| round.number() == 1) {
         return String::new();
