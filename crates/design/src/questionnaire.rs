@@ -19,9 +19,7 @@ use leaseline_engine::scenario::{
     PauseStart, Preset, Resource, Scenario, Service, Step, Write, WriteElse, print,
 };
 use leaseline_engine::sim::id::ProcessId;
-use leaseline_engine::sim::protocol::{
-    InFlight, LeaseOverrides, LeaseSettings, LossDetection, OnLoss,
-};
+use leaseline_engine::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
 use leaseline_engine::sim::setting::keyword_enums;
 use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_engine::trace::describe;
@@ -255,9 +253,6 @@ impl Questionnaire {
         if implies_detection(&service, &lease) {
             lease.forget_detection(LossDetection::Reply);
         }
-        if every.is_some() && quits_on_loss(&service) {
-            lease.on_loss.take_if(|reaction| *reaction == OnLoss::Restart);
-        }
         let habits = Habits {
             lease,
             tries_once: Some(tries_once)
@@ -488,10 +483,6 @@ impl Questionnaire {
         if implies_detection(&self.service, &lease) {
             lease.detect_by_default(LossDetection::Reply);
         }
-        // An error ends only one run of a cron job. Its scheduler lives on.
-        if self.every.is_some() && quits_on_loss(&self.service) {
-            lease.on_loss.get_or_insert(OnLoss::Restart);
-        }
         lease
     }
 }
@@ -507,11 +498,6 @@ fn typically_tries_once(
 
 fn typically_keeps_lock(preset: Option<&Preset>, every: Option<Duration>) -> bool {
     every.is_none() && preset.is_some_and(|preset| preset.keeps_lock)
-}
-
-fn quits_on_loss(service: &Service) -> bool {
-    let typical = service.default_client(service.effective_ttl());
-    typical.detects_loss() && typical.loss.on_loss == OnLoss::Stop
 }
 
 /// Returns whether a client reacts to a lost lease, although a typical one would not even notice.

@@ -7,7 +7,7 @@ use leaseline_engine::model::client::ClientSettings;
 use leaseline_engine::sim::id::ProcessId;
 use leaseline_engine::sim::protocol::{
     AfterRestart, ExitCause, LossSignal, MessageName, Note, OnLoss, RenewalMode, RequestError,
-    RequestKind,
+    RequestKind, RoundSkip,
 };
 use leaseline_engine::sim::time::{Duration, Instant};
 use leaseline_engine::trace::history::ClientNote;
@@ -32,15 +32,19 @@ pub(crate) enum RuleSetting {
     /// The time between renewals, or `None` if the client never renews.
     Renewal(Option<Duration>),
     Margin(Duration),
-    Reaction(OnLoss),
+    Reaction {
+        reaction: OnLoss,
+        is_scheduled: bool,
+    },
     Timeout(Option<Duration>),
 }
 
 /// Returns the code for a reaction to a lost lease.
-pub(crate) const fn reaction_label(reaction: OnLoss) -> &'static str {
+pub(crate) const fn reaction_label(reaction: OnLoss, is_scheduled: bool) -> &'static str {
     match reaction {
         OnLoss::Ignore => "carry on",
         OnLoss::Stop => "quit",
+        OnLoss::Restart if is_scheduled => "end the round",
         OnLoss::Restart => "start over",
     }
 }
@@ -67,7 +71,9 @@ impl RuleLine {
                 time.map_or("…".to_owned(), short_duration)
             }
             Some(RuleSetting::Margin(margin)) => short_duration(margin),
-            Some(RuleSetting::Reaction(reaction)) => reaction_label(reaction).to_owned(),
+            Some(RuleSetting::Reaction { reaction, is_scheduled }) => {
+                reaction_label(reaction, is_scheduled).to_owned()
+            }
             None => String::new(),
         };
         format!("{}{value}{}", self.head, self.tail)
@@ -90,6 +96,7 @@ pub(crate) fn rule_lines(
         notes: &run.report.history.clients[index].notes,
         now: playhead.unwrap_or(run.report.history.end),
         has_token: printer.has_token,
+        is_scheduled: shown.scenario.clients[index].is_scheduled(),
     };
 
     let mut lines = Vec::new();
@@ -123,6 +130,7 @@ struct Rules<'a> {
     notes: &'a [ClientNote],
     now: Instant,
     has_token: bool,
+    is_scheduled: bool,
 }
 
 impl Rules<'_> {
@@ -186,12 +194,15 @@ impl Rules<'_> {
         let loss = self.settings.lease.loss;
         let mut events = self.events(|entry| match entry.note {
             Note::LossDetected { .. }
-                if loss.on_loss == OnLoss::Restart && self.finishes_after(entry) =>
+                if loss.on_loss == OnLoss::Restart
+                    && !self.is_scheduled
+                    && self.finishes_after(entry) =>
             {
                 Some("noticed only after its last write")
             }
             Note::LossDetected { signal, .. } => Some(signal_label(signal)),
             Note::ProgramRestarted => Some("started over"),
+            Note::RoundSkipped { cause: RoundSkip::LeaseLost, .. } => Some("round ended"),
             Note::Exited { reason: ExitCause::Loss } => Some("quit"),
             _ => None,
         });
@@ -204,7 +215,9 @@ impl Rules<'_> {
         let is_delayed = loss.on_loss == OnLoss::Stop && loss.stop_delay > Duration::ZERO;
         let tail =
             if is_delayed { &format!(" after {}", short_duration(loss.stop_delay)) } else { "" };
-        RuleLine::around("lease lost: ", RuleSetting::Reaction(loss.on_loss), tail, events)
+        let setting =
+            RuleSetting::Reaction { reaction: loss.on_loss, is_scheduled: self.is_scheduled };
+        RuleLine::around("lease lost: ", setting, tail, events)
     }
 
     /// Returns whether the program reaches its end after `entry` without starting over.

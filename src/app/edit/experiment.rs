@@ -49,7 +49,7 @@ impl Experiment {
             return None;
         }
 
-        let mut edits = changes_to_stop_in_time(lease);
+        let mut edits = changes_to_stop_in_time(shown, client);
         let is_on = edits.is_empty();
         if is_on {
             let keys =
@@ -103,13 +103,16 @@ impl Experiment {
             let reaction = if is_on { WriteElse::Continue } else { WriteElse::Again };
             let mut edits = vec![ClientEdit::Change(path, StepEdit::OnRejection(reaction))];
             // A client that quits with its lease would never get to its second attempt.
-            if !is_on && settings.behavior.stops_on_loss {
+            if !is_on && settings.behavior.stops_on_loss && !settings.behavior.restarts {
                 edits.push(ClientEdit::set("on_loss", "restart"));
             }
             return Some(Self::new(ClientSwitch::StartOver(message), is_on, edits));
         }
 
-        takes_lock(&scenario.clients[client]).then(|| Self::restart(&settings.lease, message))
+        // A scheduled job never redoes a round.
+        let client = &scenario.clients[client];
+        (takes_lock(client) && !client.is_scheduled())
+            .then(|| Self::restart(&settings.lease, message))
     }
 
     /// Restarts the program when a rejection shows that the lease is lost.
@@ -134,14 +137,16 @@ impl Experiment {
 }
 
 /// Returns the changes without which a client would work on past its lease's expiry.
-fn changes_to_stop_in_time(lease: &LeaseSettings) -> Vec<ClientEdit> {
+fn changes_to_stop_in_time(shown: &ShownScenario, client: usize) -> Vec<ClientEdit> {
+    let lease = &shown.plan().clients[client].lease;
+    let reaction = shown.scenario.clients[client].stopping_reaction();
     let mut edits = Vec::new();
     let mut set_if = |is_needed: bool, key, value| {
         edits.extend(is_needed.then(|| ClientEdit::set(key, value)));
     };
     set_if(!lease.has_deadline_timer(), "loss_detection", "deadline");
     set_if(lease.deadline.grace_period != Some(Duration::ZERO), "grace_period", "0s");
-    set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", "stop");
+    set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", reaction.keyword());
     set_if(lease.loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
     set_if(lease.loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
     edits
@@ -162,7 +167,7 @@ pub(crate) fn make_clock_matter(shown: &ShownScenario, client: usize) -> Option<
     }
 
     let clock = &scenario.clients[client].clock;
-    let mut edits = changes_to_stop_in_time(&shown.plan().clients[client].lease);
+    let mut edits = changes_to_stop_in_time(shown, client);
     if clock.offset.unwrap_or_default().micros() != 0 {
         edits.push(ClientEdit::set("counted_from", "timestamp"));
     }

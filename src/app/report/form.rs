@@ -316,6 +316,11 @@ impl DesignForm {
         Basic::ALL.into_iter().filter(move |basic| *basic != Basic::Deadline || has_deadline)
     }
 
+    /// Returns whether the work is a cron job.
+    pub(crate) fn is_scheduled(&self) -> bool {
+        !self.every.trim().is_empty()
+    }
+
     /// Returns the value that an empty field stands for.
     pub(crate) fn default_text(&self, basic: Basic) -> String {
         let service = Service { system: self.lock.system(), ..Service::default() };
@@ -323,6 +328,9 @@ impl DesignForm {
         let defaults = service.default_client(typed_ttl.unwrap_or(service.system.ttl));
         if basic == Basic::OnLoss && !defaults.detects_loss() {
             return OnLoss::Ignore.keyword().to_owned();
+        }
+        if basic == Basic::OnLoss && defaults.loss.on_loss == OnLoss::Stop && self.is_scheduled() {
+            return OnLoss::Restart.keyword().to_owned();
         }
         let value = LeaseOverrides::from(defaults).get(basic.key());
         value.map(|value| basic.format(value)).unwrap_or_default()

@@ -246,10 +246,11 @@ impl Fields {
             return self.text(basic.label(), value, Some("s"), default, onchange);
         }
 
+        let is_scheduled = self.form.is_scheduled();
         let choices = [
             (OnLoss::Ignore, "keeps working"),
-            (OnLoss::Stop, "stops"),
-            (OnLoss::Restart, "starts over"),
+            (OnLoss::Stop, if is_scheduled { "exits" } else { "stops" }),
+            (OnLoss::Restart, if is_scheduled { "ends the round" } else { "starts over" }),
         ];
         let choices = choices.map(|(on_loss, label)| Choice::new(on_loss.keyword(), label));
         let selected = if value.is_empty() { default.clone() } else { value.clone() };

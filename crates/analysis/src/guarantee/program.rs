@@ -8,7 +8,7 @@
 //! a *site*, about which `rules` argues. Loops with a fixed count are already unrolled.
 
 use leaseline_engine::model::client::{
-    Background, Else, OnDenial, Op, OpKind, WriteElse, WriteOp, reachable,
+    Background, Else, OnDenial, Op, OpKind, WriteElse, WriteOp, reachable, scheduled_round,
 };
 use leaseline_engine::run::Plan;
 use leaseline_engine::sim::id::{ProcessId, ResourceId, StepId};
@@ -47,6 +47,8 @@ pub(super) struct AccessSite<'a> {
     pub(super) may: MayBe,
     /// Whether a later, rejected write can make this step run again.
     pub(super) is_in_loop: bool,
+    /// Whether the step is in a round of a scheduled job, which no restart runs again.
+    pub(super) is_scheduled: bool,
 }
 
 /// The facts that hold on at least one of the paths to a step.
@@ -125,6 +127,7 @@ impl<'a> ClientSummary<'a> {
                 write,
                 may,
                 is_in_loop: in_loop[index],
+                is_scheduled: scheduled_round(program, index).is_some(),
             };
             match &op.kind {
                 OpKind::Read { from, cached } => {
@@ -271,7 +274,14 @@ fn reachable_states(program: &[Op], library: Background) -> Vec<Option<MayBe>> {
             let any = states.iter().flatten().fold(MayBe::START, |any, state| any.or(*state));
             let written =
                 if library.restarts_with_live_grant { any.written } else { ResourceSet::EMPTY };
-            states[0] = states[0].map(|start| start.or(MayBe { written, ..any }));
+            // A scheduled job goes on after its round instead.
+            let round_ends = program.iter().filter_map(|op| match op.kind {
+                OpKind::AwaitRound(round) if round.is_scheduled => Some(usize::from(round.end)),
+                _ => None,
+            });
+            for target in round_ends.chain([0]) {
+                states[target] = states[target].map(|known| known.or(MayBe { written, ..any }));
+            }
         }
         if states == previous_pass {
             return states;

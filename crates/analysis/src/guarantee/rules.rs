@@ -361,13 +361,14 @@ impl<'a> Analysis<'a> {
         // A later write's rejection would repeat this one although it succeeded.
         require(!site.is_in_loop, Gap::CountedTwice)?;
 
-        let mut unless = vec![Breach::Rerun];
+        let can_rerun = !site.is_scheduled;
+        let mut unless = Vec::from_iter(can_rerun.then_some(Breach::Rerun));
         if write.on_failure == WriteElse::Again {
             unless.extend(self.rejection_is_final(site, write)?);
         }
 
         let client = self.client(site);
-        if client.restarts_on_loss {
+        if can_rerun && client.restarts_on_loss {
             // The whole job starts over if any other write is unsent or rejected.
             let is_other_write =
                 |other: &AccessSite<'_>| other.write.is_some() && other.step != site.step;

@@ -361,7 +361,7 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
     for client in holders(editor.scenario) {
         let old_overrides = client.lease;
         let old_settings = lease_settings(editor.original, &old_overrides);
-        stop_at_deadline(&mut client.lease, &old_settings, margin);
+        stop_at_deadline(client, &old_settings, margin);
         // Without renewals, the client would stop before its work is done.
         let renew_every = old_settings.renew_every.unwrap_or(renewal_interval(ttl));
         client.lease.renew_every = Some(Some(renew_every));
@@ -383,12 +383,13 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Makes a client with the settings `old` stop at least `margin` before its lease expires, without
 /// spending time on a release or a grace period.
-fn stop_at_deadline(lease: &mut LeaseOverrides, old: &LeaseSettings, margin: Duration) {
+fn stop_at_deadline(client: &mut Client, old: &LeaseSettings, margin: Duration) {
+    cancel_work(client, old, LossDetection::Deadline);
+    let lease = &mut client.lease;
     lease.safety_margin = lease.safety_margin.max(Some(margin));
     // The lease cannot have started before the request was sent.
     lease.counted_from = Some(CountedFrom::Request);
 
-    cancel_work(lease, old, LossDetection::Deadline);
     if old.ownership.auto_release == AutoRelease::OnStop {
         lease.auto_release = Some(AutoRelease::Off);
     }
@@ -421,7 +422,7 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
         let old = lease_settings(editor.original, &client.lease);
-        cancel_work(&mut client.lease, &old, detection);
+        cancel_work(client, &old, detection);
         if old.loss.on_denied_renewal == OnDeniedRenewal::Ignore {
             client.lease.on_denied_renewal = Some(OnDeniedRenewal::Loss);
         }
@@ -431,12 +432,14 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
 }
 
 /// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
-fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
+fn cancel_work(client: &mut Client, old: &LeaseSettings, detection: LossDetection) {
+    let reaction = client.stopping_reaction();
+    let lease = &mut client.lease;
     lease.detect_at_least(old, detection);
     lease.in_flight = Some(InFlight::Cancel);
     lease.stop_delay = None;
     if old.loss.on_loss == OnLoss::Ignore {
-        lease.on_loss = Some(OnLoss::Stop);
+        lease.on_loss = Some(reaction);
     }
 }
 

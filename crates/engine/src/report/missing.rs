@@ -231,6 +231,13 @@ impl<'a> Facts<'a> {
                 RoundSkip::Denied => self.denial_stop(client, skip),
                 RoundSkip::MissedTick => Stop::MissedTick,
                 RoundSkip::Restarted => Stop::LeftRound,
+                RoundSkip::LeaseLost => match self.loss_stop(client, skip) {
+                    // The client has not quit.
+                    Stop::CheckFailed | Stop::Terminated(_) => {
+                        Stop::GaveUpLease(LossSignal::CheckFailed)
+                    }
+                    stop => stop,
+                },
             };
             let is_skipped = |n: &mut u16| {
                 self.run_info.write_info(client, *n).is_some_and(|it| (from..to).contains(&it.step))

@@ -339,11 +339,7 @@ impl<'a> Summarizer<'a> {
         let Facts { run_info, history, .. } = self.facts;
         let has_restarted = |client: &ProcessId| {
             let notes = &history.clients[client.index()].notes;
-            // A scheduled job only goes on with its next round.
-            let mut writes =
-                run_info.programs.get(client.index()).into_iter().flat_map(|it| &it.writes);
             notes.iter().any(|it| it.note == Note::ProgramRestarted)
-                && writes.all(|write| write.tick.is_none())
         };
         let oversold = run_info.resources().find(|resource| self.is_oversold(*resource));
         let restarted = run_info.clients().find(has_restarted);

@@ -4,11 +4,11 @@
 //! client library), which override the defaults of the lock service.
 
 use crate::model::service::{Features, KeywordSetting, ServiceSettings, SystemSetting};
-use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
+use crate::scenario::{Client, Network, Pause, PauseCause, Scenario, Service};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::kernel::ThrottleSlices;
 use crate::sim::protocol::{
-    LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
+    LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, Ttl,
 };
 use crate::sim::setting::{SettingType as _, SettingValue};
 use crate::sim::time::Duration;
@@ -186,6 +186,18 @@ pub fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseS
     // A client that never learns of a loss does not infer a loss from silence either.
     if overrides.loss_detection == Some(LossDetection::Never) && overrides.on_doubt.is_none() {
         lease.deadline.on_doubt = OnDoubt::Ignore;
+    }
+    lease
+}
+
+/// Like [`lease_settings`], with the default that depends on the program: a lost lease ends the
+/// round of a scheduled job, unless the client or its library is set to exit.
+pub fn client_settings(scenario: &Scenario, client: &Client) -> LeaseSettings {
+    let mut lease = lease_settings(scenario, &client.lease);
+    let library = scenario.service.preset.as_ref();
+    let is_chosen = || client.lease.on_loss.or_else(|| library?.lease().on_loss).is_some();
+    if lease.loss.on_loss == OnLoss::Stop && client.is_scheduled() && !is_chosen() {
+        lease.loss.on_loss = OnLoss::Restart;
     }
     lease
 }

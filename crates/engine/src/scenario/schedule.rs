@@ -7,6 +7,7 @@ use crate::model::client::WallTick;
 use crate::scenario::program::takes_lock;
 use crate::scenario::{Action, Client, Clock, Scenario, Step};
 use crate::sim::kernel::drifted;
+use crate::sim::protocol::OnLoss;
 use crate::sim::time::{Duration, Instant, LocalTime};
 
 impl Scenario {
@@ -21,6 +22,19 @@ impl Client {
     pub fn period(&self) -> Option<Duration> {
         let Action::Repeat { every, steps, .. } = &self.steps.first()?.action else { return None };
         every.filter(|every| *every > Duration::ZERO && takes_lock(steps))
+    }
+
+    /// Returns whether the program takes the lock in scheduled jobs, and nowhere else.
+    pub fn is_scheduled(&self) -> bool {
+        let is_timed = |step: &&Step| matches!(step.action, Action::Repeat { every: Some(_), .. });
+        let mut others = self.steps.iter().filter(|step| !is_timed(step));
+        takes_lock(&self.steps) && !others.any(|step| takes_lock(std::slice::from_ref(step)))
+    }
+
+    /// Returns the reaction to a lost lease that stops the work at hand, and nothing more. For a
+    /// scheduled job, that is the end of the round.
+    pub fn stopping_reaction(&self) -> OnLoss {
+        if self.is_scheduled() { OnLoss::Restart } else { OnLoss::Stop }
     }
 
     /// Returns the steps of one round of a cron job, or else the whole program.

@@ -67,7 +67,7 @@ impl ClientEditor {
         label: &'static str,
         key: &'static str,
         current: T,
-        name: fn(T) -> &'static str,
+        name: impl Fn(T) -> &'static str,
     ) -> Html {
         let editor = self.clone();
         let choose =
@@ -111,8 +111,9 @@ impl ClientEditor {
                 "safety_margin",
                 TimeField::new("Safety margin", "client-margin", Some(margin)),
             ),
-            RuleSetting::Reaction(reaction) => {
-                self.menu("If it loses the lease", "on_loss", reaction, reaction_label)
+            RuleSetting::Reaction { reaction, is_scheduled } => {
+                let label = |option| reaction_label(option, is_scheduled);
+                self.menu("If it loses the lease", "on_loss", reaction, label)
             }
             RuleSetting::Timeout(timeout) => {
                 let field = TimeField::new("Request timeout", "client-timeout", timeout);

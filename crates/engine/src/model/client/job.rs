@@ -8,7 +8,8 @@
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Job {
     pub(super) has_sent_last_write: bool,
-    /// Whether a write with `add` was sent, in this run of the program or an earlier one.
+    /// Whether a write with `add` was sent, in this run of the program or an earlier one. Those of
+    /// a scheduled job do not count, because it never redoes a round.
     pub(super) has_sent_addition: bool,
     /// The first step whose write was rejected and has not been tried again.
     pub(super) rejected_step: Option<u16>,

@@ -31,7 +31,7 @@ pub use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
 pub use settings::{
     ClientSettings, Condition, Else, OnDenial, Op, OpKind, PinnedPause, TimedRound, TokenChoice,
-    WallTick, WriteElse, WriteOp, reachable,
+    WallTick, WriteElse, WriteOp, reachable, scheduled_round,
 };
 
 use crate::sim::copy::clone_in_place;
@@ -171,7 +171,7 @@ impl Client {
             Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
             Phase::Exited | Phase::Crashed => true,
             // A lost lease can still start a completed program over.
-            Phase::Idle => settings.lease.loss.on_loss != OnLoss::Restart,
+            Phase::Idle => !settings.behavior.may_start_over,
         }
     }
 
@@ -180,10 +180,8 @@ impl Client {
         if self.is_finished(settings) {
             return &[];
         }
-        match settings.lease.loss.on_loss {
-            OnLoss::Restart => &settings.program,
-            OnLoss::Ignore | OnLoss::Stop => &settings.program[self.program.position()..],
-        }
+        let first = if settings.behavior.may_start_over { 0 } else { self.program.position() };
+        &settings.program[first..]
     }
 
     /// Returns whether the program will advance no matter what the other processes do.
@@ -322,10 +320,19 @@ impl Client {
                 cx.set_timeout(slot::STOP, Thread::Any, loss.stop_delay);
                 self.renewal.stop_at(cx, RenewsUntil::Exit);
             }
+            // The lease belongs to an earlier round, so its loss must not cost the next one.
+            OnLoss::Restart if self.program.is_between_rounds(cx) => {
+                self.lease.end_belief(cx, BeliefEnd::Lost(signal));
+                // The renewals of a queued client keep its place.
+                if !self.acquisition.is_queued() {
+                    self.renewal.stop_at(cx, RenewsUntil::Exit);
+                }
+            }
             OnLoss::Restart => {
                 self.abandon_lease(cx, BeliefEnd::Lost(signal));
                 // Canceling the release of a finished job would only send it again.
-                let is_wrapping_up = self.program.job().is_done() && self.program.is_releasing(cx);
+                let is_over = self.program.job().is_done() || self.program.round(cx).is_some();
+                let is_wrapping_up = is_over && self.program.is_releasing(cx);
                 if is_wrapping_up || self.program.must_finish_step(cx) {
                     self.program.restart_after_step();
                 } else {

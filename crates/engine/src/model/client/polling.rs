@@ -62,10 +62,12 @@ impl Client {
         }
 
         let signal = if exceeded.is_some() { LossSignal::WorkLimit } else { LossSignal::Revoked };
+        let would_restart =
+            cx.lease().loss.on_loss == OnLoss::Restart && !self.program.is_between_rounds(cx);
         self.handle_reported_loss(cx, signal);
 
         // A restarted program is running too, but has already scheduled its own first step.
-        let restarts = self.lease.loss().is_some() && cx.lease().loss.on_loss == OnLoss::Restart;
+        let restarts = would_restart && self.lease.loss().is_some();
         self.program.phase() == Phase::Running && !restarts
     }
 

@@ -6,7 +6,9 @@ use crate::model::client::context::{Context, slot};
 use crate::model::client::job::Job;
 use crate::model::client::request::Request;
 use crate::model::client::rounds::{Rounds, Turn};
-use crate::model::client::{ClientSettings, OpKind, PinnedPause, TimedRound, TokenChoice, WriteOp};
+use crate::model::client::{
+    ClientSettings, OpKind, PinnedPause, TimedRound, TokenChoice, WriteOp, scheduled_round,
+};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::sim::kernel::{Effect, Thread};
@@ -196,9 +198,10 @@ impl Program {
         match self.phase {
             Phase::Stopping => self.exit(cx, ExitCause::Loss),
             Phase::Running if self.restarts_after_step => {
+                let round = self.round(cx);
                 self.pc += 1;
                 self.cancel_step(cx);
-                self.restart(cx);
+                self.restart_in(cx, round);
             }
             Phase::Running => {
                 self.last_completed = Some(self.pc);
@@ -290,12 +293,35 @@ impl Program {
         cx.out.push(Effect::Step);
     }
 
+    /// Returns the round of a scheduled job that the current step is part of.
+    pub(super) fn round(&self, cx: &Context<'_>) -> Option<TimedRound> {
+        scheduled_round(&cx.settings.program, self.position())
+    }
+
+    /// Returns whether the last lock request was part of a scheduled round that is over.
+    pub(super) fn is_between_rounds(&self, cx: &Context<'_>) -> bool {
+        let program = &cx.settings.program;
+        let request = program[..self.position()].iter().rposition(|op| op.kind.is_acquire());
+        request
+            .and_then(|index| scheduled_round(program, index))
+            .is_some_and(|round| round.end <= self.pc)
+    }
+
     /// Reacts to a lost lease under `on_loss: restart`.
     ///
-    /// An unfinished job starts over. Otherwise a leader only campaigns again, and any other client
-    /// skips ahead to its release.
+    /// A scheduled job ends its round, and any other unfinished job starts over. Otherwise a leader
+    /// only campaigns again, and any other client skips ahead to its release.
     pub(super) fn restart(&mut self, cx: &mut Context<'_>) {
-        if !self.job.is_done() {
+        self.restart_in(cx, self.round(cx));
+    }
+
+    fn restart_in(&mut self, cx: &mut Context<'_>, round: Option<TimedRound>) {
+        if let Some(round) = round {
+            if self.pc < round.end {
+                self.note_skip(cx, round, RoundSkip::LeaseLost);
+            }
+            self.start_at(cx, round.end);
+        } else if !self.job.is_done() {
             self.job.rewind(0);
             cx.note(Note::ProgramRestarted);
             self.start_at(cx, 0);
@@ -317,7 +343,7 @@ impl Program {
     /// Records that the current step is sending `write`.
     pub(super) fn record_write(&mut self, cx: &Context<'_>, write: &WriteOp) {
         self.pass_write(cx);
-        self.job.has_sent_addition |= write.add.is_some();
+        self.job.has_sent_addition |= write.add.is_some() && self.round(cx).is_none();
     }
 
     /// Records that the current step's write is being sent, or is not needed.
@@ -382,9 +408,13 @@ impl Program {
 
     /// Completes the current step, and leaves out the rest of `round`.
     pub(super) fn skip_round(&mut self, cx: &mut Context<'_>, round: TimedRound, cause: RoundSkip) {
+        self.note_skip(cx, round, cause);
+        self.leave_round(cx, round);
+    }
+
+    fn note_skip(&self, cx: &mut Context<'_>, round: TimedRound, cause: RoundSkip) {
         let from = StepId(self.pc);
         cx.note(Note::RoundSkipped { round: round.number(), from, to: StepId(round.end), cause });
-        self.leave_round(cx, round);
     }
 
     fn leave_round(&mut self, cx: &mut Context<'_>, round: TimedRound) {

@@ -192,6 +192,16 @@ pub fn reachable(program: &[Op]) -> &[Op] {
     program
 }
 
+/// Returns the innermost round of a scheduled job that contains the operation at `index`.
+pub fn scheduled_round(program: &[Op], index: usize) -> Option<TimedRound> {
+    program.get(..=index)?.iter().rev().find_map(|op| match op.kind {
+        OpKind::AwaitRound(round) if round.is_scheduled && index < usize::from(round.end) => {
+            Some(round)
+        }
+        _ => None,
+    })
+}
+
 impl OpKind {
     /// Returns whether the operation requests the lock.
     pub const fn is_acquire(&self) -> bool {

@@ -22,7 +22,7 @@ use crate::scenario::{
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, StepId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
+use crate::sim::protocol::{AfterRestart, LeaseSettings};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{
@@ -41,9 +41,7 @@ impl<'a> Compiler<'a> {
 
         let system = self.scenario.service.system;
         let features = self.scenario.service.features();
-        let lease = defaults::lease_settings(self.scenario, &client.lease);
-        let info = self.program_info(client, &flat, &program, &lease);
-        self.run_info.programs.push(info);
+        let lease = defaults::client_settings(self.scenario, client);
 
         // If the nodes are independent, as in Redlock, the client asks all of them, starting with
         // the first. Otherwise it talks to one node.
@@ -72,6 +70,10 @@ impl<'a> Compiler<'a> {
             keeps_identity: !new_identity_on_restart,
         };
 
+        let behavior = Behavior::new(&lease, &program, surroundings);
+        let info = self.program_info(client, &flat, &program, &lease, &behavior);
+        self.run_info.programs.push(info);
+
         let starts_at = client.starts.unwrap_or_default();
         ClientSettings {
             identity: self.identity(client),
@@ -84,7 +86,7 @@ impl<'a> Compiler<'a> {
             reports_disconnect: system.releases_on_disconnect || features.has_transactions,
             opens_session: features.has_sessions,
             tracks_version: features.has_versions,
-            behavior: Behavior::new(&lease, &program, surroundings),
+            behavior,
             program,
             pinned_pauses,
         }
@@ -176,6 +178,7 @@ impl<'a> Compiler<'a> {
         flat: &[FlatOp<'_>],
         program: &[Op],
         lease: &LeaseSettings,
+        behavior: &Behavior,
     ) -> ProgramInfo {
         let ops = || reachable(program).iter();
 
@@ -230,7 +233,7 @@ impl<'a> Compiler<'a> {
             writes,
             final_write,
             last_start: restarts.fold(starts, Instant::max),
-            restarts_on_loss: lease.loss.on_loss == OnLoss::Restart,
+            restarts_on_loss: behavior.may_start_over,
             releases: ops().any(|op| op.kind == OpKind::Release),
             earliest_end: client.first_step_at() + total_duration(&client.steps),
             wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),

@@ -228,6 +228,8 @@ pub enum RoundSkip {
     MissedTick,
     /// It had begun the round before its program started over.
     Restarted,
+    /// It lost its lease during the round, or a check of the lease failed.
+    LeaseLost,
 }
 
 /// The reason that the condition of a write is false.

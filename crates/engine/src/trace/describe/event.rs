@@ -400,6 +400,7 @@ impl<'a> EventFormatter<'a> {
                 RoundSkip::MissedTick => {
                     format!("{subject} skips round {round}: it missed the tick")
                 }
+                RoundSkip::LeaseLost => format!("{subject} ends round {round} early"),
                 RoundSkip::Restarted => format!("{subject} does not run round {round} again"),
             },
             Note::WriteSkipped => format!("{subject} skips its write because its read failed"),

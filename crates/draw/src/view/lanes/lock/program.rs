@@ -635,7 +635,6 @@ impl Event {
         let has_missing_writes =
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
-        let is_cron_job = || canvas.run.plan.clients[track.client.index()].ticks().next().is_some();
         let event = |kind, texts: &[&'static str]| Some(Self { at, kind, texts: texts.to_vec() });
         match entry.note {
             // The deadline passed when the release began, which has its own mark.
@@ -708,8 +707,8 @@ impl Event {
             Note::RoundSkipped { cause: RoundSkip::Denied, .. } => {
                 event(EventKind::Other, &["no lock, so it skips the round", "skips"])
             }
-            Note::ProgramRestarted if is_cron_job() => {
-                event(EventKind::Other, &["waits for its next tick", "round ends"])
+            Note::RoundSkipped { cause: RoundSkip::LeaseLost, .. } => {
+                event(EventKind::Other, &["ends the round", "round ends"])
             }
             Note::ProgramRestarted => event(EventKind::Other, &["starts over"]),
             // Writes that are skipped together get one mark.

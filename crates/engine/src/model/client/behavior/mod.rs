@@ -9,7 +9,7 @@ mod background;
 
 pub use background::Background;
 
-use crate::model::client::{Else, Op, OpKind, reachable};
+use crate::model::client::{Else, Op, OpKind, reachable, scheduled_round};
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, DoubtCountedFrom, InFlight, LeaseOverrides,
     LeaseSettings, LocalCheck, LossDetection, OnDoubt, OnLoss, UnknownAcquire,
@@ -57,8 +57,10 @@ pub struct Behavior {
     pub notices_deadline: bool,
     /// Whether the client stops or starts over when it detects a loss, and can detect one.
     pub stops_on_loss: bool,
-    /// Whether a lost lease or a failed check can start the program over.
+    /// Whether a lost lease or a failed check can start the program over, or end its round.
     pub restarts: bool,
+    /// Whether the client has `on_loss: restart`, and that can do more than end a scheduled round.
+    pub(crate) may_start_over: bool,
     /// Whether the client also abandons the step in progress at that moment.
     pub cancels_work: bool,
     /// Whether the client stops working before its lease expires, by a clock that cannot jump. A
@@ -119,9 +121,15 @@ impl Behavior {
             && lease.renew_every.is_none()
             && lease.ttl.duration().is_some()
             && last_write == last(|_| true);
+        let is_unscheduled = |index| scheduled_round(program, index).is_none();
         let is_leader = count(|op| *op == OpKind::Exit) == 0
             && last_acquire > last(|op| *op == OpKind::Release)
+            && last_acquire.is_some_and(|index| is_unscheduled(index.into()))
             && !lets_lease_expire;
+        let has_unscheduled_lease = (0..program.len()).any(|index| {
+            (program[index].kind.is_acquire() || lease.restarts_at(program, index))
+                && is_unscheduled(index)
+        });
 
         Self {
             acquires: acquire_count > 0,
@@ -138,6 +146,7 @@ impl Behavior {
             notices_deadline,
             stops_on_loss,
             restarts,
+            may_start_over: loss.on_loss == OnLoss::Restart && has_unscheduled_lease,
             cancels_work: stops_on_loss && loss.in_flight == InFlight::Cancel,
             stops_before_expiry,
             last_write,
@@ -149,17 +158,21 @@ impl Behavior {
 
 // Each level of `loss_detection` includes the ones below it: never, reply, deadline, event.
 impl LeaseSettings {
-    /// Returns whether `program[step]` is a check that starts the program over if it fails. Before
-    /// the first lock request, it would only fail again, forever.
+    /// Returns whether `program[step]` is a check that starts the program over, or ends its round,
+    /// if it fails. Before the first lock request, it would only fail again, forever.
     pub fn restarts_at(&self, program: &[Op], step: usize) -> bool {
         let (OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure }) =
             program[step].kind
         else {
             return false;
         };
-        on_failure == Else::Exit
-            && self.loss.on_loss == OnLoss::Restart
-            && program[..step].iter().any(|op| op.kind.is_acquire())
+        let goes_on = match self.loss.on_loss {
+            OnLoss::Restart => true,
+            // The check is the program's own, so it ends the round although the library does nothing.
+            OnLoss::Ignore => scheduled_round(program, step).is_some(),
+            OnLoss::Stop => false,
+        };
+        on_failure == Else::Exit && goes_on && program[..step].iter().any(|op| op.kind.is_acquire())
     }
 
     /// Returns whether a denial or a rejection can tell the client that it has lost its lease.
