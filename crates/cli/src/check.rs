@@ -28,7 +28,8 @@ pub(crate) struct Arguments {
     /// Gallery names, files, or - for standard input.
     #[arg(required = true, value_name = "SCENARIO")]
     scenarios: Vec<String>,
-    /// Fail if a scenario or variant has no expectations.
+    /// Fail if a scenario or variant has no expectations, is cut off, or has a pause or a fault that
+    /// tests nothing.
     #[arg(long)]
     strict: bool,
     /// First record the current outcome of each scenario and variant in its file, as the new
@@ -242,9 +243,12 @@ impl CheckResult {
         let run = input.run(scenario)?;
         self.run_count += 1;
         self.checked_count += usize::from(expect.is_some());
-        self.add_warnings(&run, variant);
 
         let mut differences = Vec::new();
+        if arguments.strict {
+            differences.extend(run.why_inconclusive().iter().map(|reason| describe::plain(reason)));
+        }
+        self.add_warnings(&run, variant, &differences);
         if arguments.strict && expect.is_none() {
             differences.push(NO_EXPECTATIONS.to_owned());
         }
@@ -268,10 +272,10 @@ impl CheckResult {
         self.add_differences("lesson", problems);
     }
 
-    /// Adds a run's warnings, and a note if the run ended before its clients had finished.
-    fn add_warnings(&mut self, run: &Run, variant: Option<&Variant>) {
-        let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
-        for warning in run.warnings.iter().map(ToString::to_string).chain(cut_off_warning) {
+    /// Adds a run's warnings, and a note if it was cut off, unless they are among its `failures`.
+    fn add_warnings(&mut self, run: &Run, variant: Option<&Variant>, failures: &[String]) {
+        let warnings = run.warnings.iter().map(ToString::to_string).chain(run.cut_off_clause());
+        for warning in warnings.map(|it| describe::plain(&it)).filter(|it| !failures.contains(it)) {
             self.warnings.push(match variant {
                 Some(variant) => format!("{}: {warning}", variant.name),
                 None => warning,

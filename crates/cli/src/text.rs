@@ -2,6 +2,7 @@
 
 use leaseline_design::assessment::{wrap, wrap_after};
 use leaseline_engine::Run;
+use leaseline_engine::Verdict;
 use leaseline_engine::report::Cells;
 use leaseline_engine::table::{Length, Line, Row};
 use leaseline_engine::trace::describe;
@@ -32,10 +33,10 @@ pub(crate) fn report_text(run: &Run, title: &str, is_verbose: bool) -> String {
 
     let mut verdict = wrap(&format!("{}: {}", report.title(), report.headline));
     // Otherwise, the headline says so itself.
-    if !report.is_clean() {
-        let truncation = report.history.is_truncated.then_some("the run was too long to finish");
-        let caveat = truncation.or(report.cut_off_clause.as_deref());
-        verdict.extend(caveat.map(|clause| wrap(&describe::sentence(run_info, clause))));
+    if report.verdict == Verdict::Harmful || report.is_unfinished() || report.is_held_up() {
+        verdict.extend(
+            run.cut_off_clause().map(|clause| wrap(&describe::sentence(run_info, &clause))),
+        );
     }
     sections.push(verdict);
     sections.retain(|section| !section.is_empty());

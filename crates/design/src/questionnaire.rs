@@ -653,5 +653,11 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
     if bare_design(&example) != bare_design(design) && Questionnaire::describing(design).is_some() {
         return None;
     }
-    Some(Scenario { title: design.title.clone(), summary: design.summary.clone(), ..example })
+    // The search ends its run soon after the harm, which would cut off the rest of the work.
+    Some(Scenario {
+        title: design.title.clone(),
+        summary: design.summary.clone(),
+        until: None,
+        ..example
+    })
 }

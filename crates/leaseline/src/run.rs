@@ -8,7 +8,7 @@ use leaseline_engine::scenario::print;
 use leaseline_engine::table::{Intent, Row, Status};
 use leaseline_engine::trace::RunInfo;
 use leaseline_engine::trace::describe::plain;
-use leaseline_engine::{self as engine, Fate, Outcome, WarningKind};
+use leaseline_engine::{self as engine, Fate, Outcome};
 
 use crate::json::Draft;
 use crate::{Error, Scenario};
@@ -93,7 +93,7 @@ impl Run {
     /// Every effect and every addition must land, from whichever client. Of the plain writes to a
     /// resource, one is enough, so a rejected stale write does not count against a run. A lock that
     /// a dead holder keeps does. Standing by behind a holder that never releases, but renews, does not.
-    /// Nor does work that the end of the run cuts off, although [`Self::assert_progress`] fails on it.
+    /// A run that is cut off, because it ends while work is open, has made no progress.
     pub fn made_progress(&self) -> bool {
         self.run.report.progress
     }
@@ -137,7 +137,7 @@ impl Run {
     ///
     /// # Panics
     ///
-    /// Panics with the events of the run if it did. It also panics if the run was cut short, or if
+    /// Panics with the events of the run if it did. It also panics if the run was cut off, or if
     /// a pause or a fault never happened or came after the work, so that a mistake does not pass.
     #[track_caller]
     pub fn assert_harmless(&self) {
@@ -153,23 +153,18 @@ impl Run {
     /// [`Self::assert_harmless`].
     #[track_caller]
     pub fn assert_progress(&self) {
-        assert!(self.made_progress(), "the run did not make progress:\n\n{self}");
-        let mut rows = self.run.report.table.rows.iter();
-        let has_work_left = rows.any(|row| row.status == Status::Missing(Fate::NotSentYet));
-        assert!(!has_work_left, "the run ended too soon to tell:\n\n{self}");
         self.assert_conclusive();
+        assert!(self.made_progress(), "the run did not make progress:\n\n{self}");
     }
 
     #[track_caller]
     fn assert_conclusive(&self) {
-        let report = &self.run.report;
-        let is_cut_off = report.history.is_truncated || report.cut_off_clause.is_some();
-        let is_open = self.writes.iter().any(|write| write.decision == Decision::Undecided);
-        assert!(!is_cut_off && !is_open, "the run ended too soon to tell:\n\n{self}");
-
-        let has_unused_fault =
-            self.run.warnings.iter().any(|it| it.kind == WarningKind::UnusedFault);
-        assert!(!has_unused_fault, "a pause or a fault had no effect:\n\n{self}");
+        let reasons = plain(&self.run.why_inconclusive().join("; "));
+        let problem = match self.run.report.cut_off {
+            Some(_) => "the run ended too soon to tell",
+            None => "a pause or a fault had no effect",
+        };
+        assert!(reasons.is_empty(), "{problem}: {reasons}\n\n{self}");
     }
 }
 

@@ -125,6 +125,12 @@ pub fn long_tasks() -> Vec<ExpensiveFile> {
     // Each run is short, but the simulator looks past its end to see whether work was cut off.
     let mut long_lookahead = long_runs.clone();
     long_lookahead["until"] = "1ms".into();
+    // Such a run has no progress, so a goal that asked for it would end the judging early.
+    let task = &mut long_lookahead["lesson"]["steps"][0]["task"];
+    task["expect"] = json!({ "verdict": "harmless" });
+    for goal in task["goals"].as_array_mut().into_iter().flatten() {
+        goal["expect"] = json!({ "verdict": "harmless" });
+    }
 
     let mut large_scenario = long_lookahead.clone();
     large_scenario["summary"] = "x".repeat(4_000).into();

@@ -186,7 +186,7 @@ impl Setting {
         let values =
             |moved: Slider| Values::from_iter([(moved.pointer.clone(), file_value(&moved))]);
         let finishes = |values: &Values| {
-            run_with(values, scenario).is_some_and(|run| run.report.cut_off_clause.is_none())
+            run_with(values, scenario).is_some_and(|run| run.report.cut_off.is_none())
         };
         let mut moved: Vec<_> = (0..=POSITIONS).map(at).chain([slider.clone()]).collect();
         moved.sort_compact_by_key(|it| it.value);

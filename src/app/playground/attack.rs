@@ -14,7 +14,9 @@ pub(crate) fn attack(own: &Scenario, harmful: &Scenario, summary: &str) -> Optio
         [Bystanders::Stay, Bystanders::StartLast].into_iter().find_map(|bystanders| {
             let scenario = with_all_clients(own, harmful, bystanders);
             let report = scenario.run().ok()?.report;
-            (report.verdict == Verdict::Harmful).then_some(scenario)
+            // The search ends its run soon after the harm, but a cure needs the rest of the story.
+            let longer = report.cut_off.and_then(|_| scenario.running_past(report.history.end));
+            (report.verdict == Verdict::Harmful).then(|| longer.unwrap_or(scenario))
         })?;
 
     let mut sentences = vec![summary.to_owned()];

@@ -1,19 +1,17 @@
 //! Runs that end too early or too late.
-//!
-//! A run ends at the scenario's `until`. It is *cut off* if a client had not finished its reads and
-//! writes by then.
 
 use crate::app::run::ShownScenario;
 use leaseline_draw::view::last_event;
+use leaseline_engine::report::CutOff;
 use leaseline_engine::run::Extent;
 use leaseline_engine::scenario::Scenario;
 use leaseline_engine::sim::time::Instant;
 use leaseline_engine::trace::describe;
 use std::rc::Rc;
 
-/// A run that ended too early.
+/// The offer to extend a run that is cut off.
 #[derive(Debug)]
-pub(crate) struct CutOff {
+pub(crate) struct LongerRun {
     /// A message with the end time and the unfinished clients.
     pub sentence: String,
     /// The `until` that lets the run finish, or `None` if the scenario needs none.
@@ -22,7 +20,7 @@ pub(crate) struct CutOff {
 
 impl ShownScenario {
     /// Returns a way to extend the run, if that would produce more reads or writes.
-    pub(crate) fn cut_off(&self) -> Option<&CutOff> {
+    pub(crate) fn cut_off(&self) -> Option<&LongerRun> {
         self.cut_off.get_or_init(|| self.find_cut_off()).as_ref()
     }
 
@@ -42,11 +40,11 @@ impl ShownScenario {
         (is_short && fitted.axis_end() < self.axis_end()).then_some(fitted)
     }
 
-    fn find_cut_off(&self) -> Option<CutOff> {
-        let sentence =
-            describe::sentence(&self.plan().run_info, self.run().report.cut_off_clause.as_ref()?);
+    fn find_cut_off(&self) -> Option<LongerRun> {
+        let Some(CutOff::Before(_)) = self.run().report.cut_off else { return None };
+        let sentence = describe::sentence(&self.plan().run_info, &self.run().cut_off_clause()?);
         let until = self.scenario.running_past(self.plan().until())?.until;
-        Some(CutOff { sentence, until })
+        Some(LongerRun { sentence, until })
     }
 }
 

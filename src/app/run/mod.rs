@@ -5,7 +5,7 @@ mod cut_off;
 mod tests;
 
 use crate::app::explanation::event::Events;
-use crate::app::run::cut_off::CutOff;
+use crate::app::run::cut_off::LongerRun;
 use leaseline_analysis::cause::with_causes;
 use leaseline_draw::Shared;
 use leaseline_draw::view;
@@ -38,7 +38,7 @@ pub(crate) struct ShownScenario {
     plan: Plan,
     warnings: Vec<Warning>,
     run: OnceCell<Shared<Run>>,
-    cut_off: OnceCell<Option<CutOff>>,
+    cut_off: OnceCell<Option<LongerRun>>,
 }
 
 impl From<leaseline_engine::Run> for Run {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use leaseline_engine::report::{Failure, Fate, Stage};
+use leaseline_engine::report::{Failure, Stage};
 use leaseline_engine::run::Run;
 use leaseline_engine::sim::id::ProcessId;
 use leaseline_engine::sim::protocol::Outcome;
@@ -84,6 +84,9 @@ impl RunOutcome {
             Some(failure) => return stopped(failure.write.client, failure.participle()),
             None => {}
         }
+        if report.cut_off.is_some() && !report.is_held_up() {
+            return outcome(OutcomeClass::CutOff, "the run ends too soon to tell", "unknown");
+        }
         // The work is done, but this shows a check at work.
         let failed = report.history.failed_writes();
         if let Some(write) = failed.min_by_key(|write| Some(write.client) != subject) {
@@ -105,20 +108,12 @@ impl RunOutcome {
         let has = |id| report.has_finding(id);
         let held_up =
             |label: &str, short_label| outcome(OutcomeClass::NoProgress, label, short_label);
-        let is_cut_off = report.cut_off_clause.is_some()
-            || report
-                .missing_writes
-                .iter()
-                .any(|it| matches!(it.fate, Fate::InFlight | Fate::NotSentYet));
-        match report.progress {
-            false if has(FindingId::WorkStopped) => held_up("the work stops", "stops"),
-            false if has(FindingId::NeedlessStepDown) => {
+        match report.is_held_up() {
+            true if has(FindingId::WorkStopped) => held_up("the work stops", "stops"),
+            true if has(FindingId::NeedlessStepDown) => {
                 held_up("the holder steps down", "steps down")
             }
-            false => held_up("no harm, but a long delay", "delay"),
-            _ if is_cut_off => {
-                outcome(OutcomeClass::CutOff, "the run ends too soon to tell", "unknown")
-            }
+            true => held_up("no harm, but a long delay", "delay"),
             _ if let Some(write) = redone.first() => {
                 let label = format!("{}'s write is rejected, then redone", run.name(write.client));
                 about(OutcomeClass::Fine, write.client, &label, "redone")

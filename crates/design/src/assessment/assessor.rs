@@ -19,7 +19,7 @@ use crate::assessment::fix::{new_risk, sentences};
 use crate::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
 use crate::availability::{
     self, Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning,
-    has_same_settings, with_omissions,
+    has_same_settings, missed_rounds, with_omissions,
 };
 use crate::questionnaire::{Questionnaire, most_instructive};
 use crate::remedy::{Planner, Role};
@@ -96,6 +96,7 @@ pub struct Assessor {
     facts: Vec<Fact>,
     incident: Option<Incident>,
     impatient_waiter: Option<ImpatientWaiter>,
+    missed_rounds: Option<String>,
     options: Options,
     detail: Detail,
     stage: Stage,
@@ -124,6 +125,7 @@ impl Assessor {
             needs,
             incident: incident(&scenario, is_from_questions),
             impatient_waiter: ImpatientWaiter::find(&scenario),
+            missed_rounds: missed_rounds(&scenario),
             is_from_questions,
             facts,
             options,
@@ -201,6 +203,7 @@ impl Assessor {
             figures: self.availability.figures.clone(),
             ends_with_connection: self.scenario.service.system.releases_on_disconnect,
             starvation: self.explorer.starvation(),
+            missed_rounds: self.missed_rounds.clone(),
             impatience: self.impatient_waiter.map(ImpatientWaiter::sentence),
             code: design_code(&self.scenario),
             advice: self.advice.clone().map(|advice| self.in_view_of_needs(advice)),

@@ -46,6 +46,8 @@ pub struct DesignReport {
     pub ends_with_connection: bool,
     /// A sentence about clients that never get the lock although nobody crashes, if there are any.
     pub starvation: Option<String>,
+    /// A count of the rounds of a scheduled job, if the run without faults misses one.
+    pub missed_rounds: Option<String>,
     /// A sentence about a waiter that gives up while a healthy holder works, if there is one.
     pub impatience: Option<String>,
     /// The code for the design's lock and its checks.

@@ -96,6 +96,9 @@ impl DesignReport {
             is_bad: true,
             metric: None,
         };
+        if let Some(sentence) = &self.missed_rounds {
+            return Some(card("Rounds are missed without any fault", sentence));
+        }
         if let Some(sentence) = &self.starvation {
             return Some(card("Work stops without any fault", sentence));
         }

@@ -6,6 +6,7 @@ use textwrap::{Options, WordSplitter};
 
 use crate::assessment::{Advice, DesignReport, Detail, Fix, FixGroup, Question};
 use crate::availability::Tuning;
+use crate::availability::{OUTAGE_AT_TICK, reason::Caveat};
 
 /// The length of the longest label of a figure.
 const LABEL_WIDTH: usize = 25;
@@ -36,6 +37,8 @@ impl DesignReport {
             lines.push(format!("{:LABEL_WIDTH$}  {}", figure.metric.label(), figure.short_text()));
             if detail == Detail::Full {
                 lines.push(format!("  {}", figure.sentence));
+            } else if figure.explanation.caveats.contains(&Caveat::OutageAtTick) {
+                lines.push(format!("  {OUTAGE_AT_TICK}."));
             }
         }
 

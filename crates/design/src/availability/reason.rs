@@ -178,6 +178,8 @@ pub enum Caveat {
     WithoutRestart(Duration),
     /// The holder makes no write, which could wait for this long before the work limit passes.
     BlockedWrite(Duration),
+    /// A cron job asks for the lock only at its ticks, so it needs the lock service then too.
+    OutageAtTick,
 }
 
 /// A fault that the holder tries to survive.

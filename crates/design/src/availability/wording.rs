@@ -11,6 +11,9 @@ use super::reason::{
 };
 use super::{AvailabilityMetric, Figure, FigureValue};
 
+/// The words for [`Caveat::OutageAtTick`], without which even a brief report would mislead.
+pub(crate) const OUTAGE_AT_TICK: &str = "An outage at a tick can still cost that round";
+
 /// The words for the parts of a design.
 pub(super) struct Names<'a> {
     /// `None` for a Raft group.
@@ -351,6 +354,7 @@ impl<'a> Names<'a> {
                 "If the server stays up, it survives {}",
                 AvailabilityMetric::OutageTolerance.format(limit)
             ),
+            Caveat::OutageAtTick => OUTAGE_AT_TICK.to_owned(),
             Caveat::BlockedWrite(slack) => format!(
                 "Assumes that no write waits more than {} for {}",
                 amount(slack),

@@ -23,8 +23,8 @@ use leaseline_engine::trace::{AdditionInfo, WriteStep};
 use leaseline_engine::verdict::FindingId;
 
 use crate::remedy::editor::{
-    Editor, Target, all_steps, any_step, as_write, checks, holders, is_acquire, is_blind,
-    remove_checks, uses_lock,
+    Editor, Target, all_steps, any_step, checks, holders, is_acquire, is_blind, remove_checks,
+    uses_lock,
 };
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.

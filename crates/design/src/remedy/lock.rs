@@ -14,7 +14,7 @@ use leaseline_engine::scenario::{
     Action, CheckMethod, CheckStep, Client, Clock, Scenario, Service, Step,
 };
 use leaseline_engine::sim::protocol::{
-    AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
+    AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
 };
 use leaseline_engine::sim::setting::SettingValue;

@@ -4,6 +4,7 @@
 
 use crate::check::{RawFinding, Termination};
 use crate::report::cause::Topic;
+use crate::report::cut_off::CutOff;
 use crate::report::facts::{Facts, only};
 use crate::report::hindrance::Hindrance;
 use crate::report::missing::{Loss, Stop};
@@ -25,10 +26,7 @@ use crate::verdict::FindingId;
 /// A fact of the trace about an [`Outcome`]. A lone [`ProcessId`] is the client that it is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Circumstance {
-    /// The run reached the limit on records.
-    Truncated,
-    /// The run ended before these clients finished.
-    CutOff(Vec<ProcessId>),
+    CutOff(CutOff),
 
     /// These writes carried tokens to a resource that checks nothing.
     Unchecked {
@@ -169,14 +167,6 @@ impl Circumstance {
 }
 
 impl<'a> Facts<'a> {
-    /// Returns the way in which the run ended before its clients did, if it did.
-    pub(super) fn early_end(&self) -> Option<Circumstance> {
-        match self.cut_off.unwrap_or_default() {
-            [] => self.history.is_truncated.then_some(Circumstance::Truncated),
-            unfinished => Some(Circumstance::CutOff(unfinished.to_vec())),
-        }
-    }
-
     /// Returns the most telling fact about an outcome, given its finding and the rows that it counts.
     pub(super) fn circumstance(
         &self,

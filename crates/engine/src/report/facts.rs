@@ -31,7 +31,7 @@ pub(super) struct Facts<'a> {
     pub(super) history: &'a History,
     pub(super) monitors: &'a Monitors,
     /// The clients that would read or write if the run went on, or `None` if that is not known.
-    pub(super) cut_off: Option<&'a [ProcessId]>,
+    pub(super) continuing: Option<&'a [ProcessId]>,
 }
 
 impl<'a> Facts<'a> {

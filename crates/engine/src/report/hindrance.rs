@@ -187,7 +187,7 @@ impl<'a> Facts<'a> {
             && grant.ended.is_none()
             && self.has_no_ttl(grant)
             && !beliefs.any(|belief| belief.range.from >= part.range.to)
-            && self.cut_off.is_none_or(<[_]>::is_empty);
+            && self.continuing.is_none_or(<[_]>::is_empty);
         let reason = WaitReason {
             duration: None,
             is_ongoing: true,

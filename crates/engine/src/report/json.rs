@@ -224,7 +224,7 @@ impl Report {
             progress: self.progress,
             sentence: plain(&self.headline.to_string()),
             causes: self.causes.iter().map(Cause::from).collect(),
-            cut_off: self.cut_off_clause.is_some() || history.is_truncated,
+            cut_off: self.cut_off.is_some(),
             events: events.collect(),
             table: self.table.rows.iter().map(|it| row(run_info, it)).collect(),
             grants: grants.collect(),

@@ -458,7 +458,10 @@ impl<'a> Facts<'a> {
             // A program that fills nearly all of the run stands for one that goes on.
             let near_end = end - end.since(Instant::ZERO).divided_by(10);
             let program_end = self.history.clients[holder.client.index()].program_end;
-            let has_finished = program_end.is_some_and(|at| at < near_end);
+            // An elected leader goes on leading after its last step.
+            let still_leads = self.run_info.programs[client.index()].is_candidate
+                && self.history.activity_at(holder.client, end).status == ClientStatus::Finished;
+            let has_finished = !still_leads && program_end.is_some_and(|at| at < near_end);
             let is_paused = self.history.activity_at(holder.client, end).pause.is_some();
             !has_finished && !is_paused && !self.is_abandoned(holder, end)
         };
@@ -502,6 +505,6 @@ impl<'a> Facts<'a> {
 
     /// Returns whether a client might get further if the run went on.
     pub(super) fn may_continue(&self, client: ProcessId) -> bool {
-        self.history.is_truncated || self.cut_off.is_none_or(|clients| clients.contains(&client))
+        self.history.is_truncated || self.continuing.is_none_or(|clients| clients.contains(&client))
     }
 }

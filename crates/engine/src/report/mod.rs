@@ -5,6 +5,7 @@
 
 mod cause;
 mod circumstance;
+mod cut_off;
 pub mod evidence;
 mod facts;
 mod finding;
@@ -30,6 +31,7 @@ mod wording;
 
 pub use cause::{Cause, CauseKind};
 pub use cause::{Topic, main_causes};
+pub use cut_off::CutOff;
 pub use finding::Finding;
 pub use json::ReportHeader;
 pub use missing::{Fate, MissingWrites, Stop};

@@ -3,6 +3,7 @@
 use crate::check::Monitors;
 use crate::check::RawFinding;
 use crate::report::cause::Cause;
+use crate::report::cut_off::CutOff;
 use crate::report::facts::Facts;
 use crate::report::finding::Finding;
 use crate::report::hindrance::{Hindrance, WaitReason};
@@ -14,7 +15,7 @@ use crate::report::summary::Summary;
 use crate::report::table::Table;
 use crate::report::tally::Tally;
 use crate::report::wait::Wait;
-use crate::report::wording::{Harm, Headline, cut_off_clause, harms};
+use crate::report::wording::{Harm, Headline, harms};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::History;
@@ -37,7 +38,7 @@ pub struct Report {
     /// Whether the run did harm.
     pub verdict: Verdict,
     /// Whether the clients made progress, which means that no finding is a
-    /// [hindrance](Severity::Hindrance), and that the tally has no failure.
+    /// [hindrance](Severity::Hindrance), the tally has no failure, and the run is not cut off.
     pub progress: bool,
     /// The state of each piece of work.
     pub tally: Tally,
@@ -71,19 +72,18 @@ pub struct Report {
     pub metrics: Metrics,
     /// The decisive change of leader, if the run has a Raft group.
     pub leader_change: Option<LeaderChange>,
-    /// A clause that names the unfinished clients, if the run ended before their last read or
-    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding
-    /// instead.
-    pub cut_off_clause: Option<String>,
+    /// The way in which the run ended too soon to be judged, if it did.
+    pub cut_off: Option<CutOff>,
 }
 
 impl Report {
     /// Returns the words before the headline, such as "Harmless, but unfinished".
-    pub const fn title(&self) -> &'static str {
+    pub fn title(&self) -> &'static str {
         match self.verdict {
             Verdict::Harmful => "Harmful",
             Verdict::Harmless if self.is_unfinished() => "Harmless, but unfinished",
-            Verdict::Harmless if !self.progress => "Harmless, but held up",
+            Verdict::Harmless if self.is_held_up() => "Harmless, but held up",
+            Verdict::Harmless if self.cut_off.is_some() => "Harmless so far",
             Verdict::Harmless => "Harmless",
         }
     }
@@ -151,16 +151,16 @@ impl Report {
 
     /// Checks and explains a stored run that may go on after its last record.
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
-        Self::with_cut_off(run_info, config, trace, None)
+        Self::with_lookahead(run_info, config, trace, None)
     }
 
-    /// Like [`Self::new`]. `cut_off` lists the clients that would still read or write if the run
+    /// Like [`Self::new`]. `continuing` lists the clients that would still read or write if the run
     /// went on, if that is known.
-    pub(crate) fn with_cut_off(
+    pub(crate) fn with_lookahead(
         run_info: &RunInfo,
         config: &MonitorConfig,
         trace: &Trace,
-        cut_off: Option<&[ProcessId]>,
+        continuing: Option<&[ProcessId]>,
     ) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
@@ -174,18 +174,28 @@ impl Report {
             }
         }
 
-        let facts = Facts { run_info, config, trace, history: &history, monitors, cut_off };
+        let facts = Facts { run_info, config, trace, history: &history, monitors, continuing };
         let verdict = monitors.verdict();
         let missing_writes = facts.missing_writes();
         let table = Table::new(facts, &missing_writes);
         let waits = facts.waits();
         let tally = facts.tally(&missing_writes);
-        let progress = !monitors.has_hindrance() && tally.main_failure().is_none();
+        let cut_off = facts.cut_off(&missing_writes, &waits);
+        let progress =
+            !monitors.has_hindrance() && tally.main_failure().is_none() && cut_off.is_none();
         let is_held_up = verdict == Verdict::Harmless && monitors.has_hindrance();
         let hindrance = is_held_up.then(|| facts.main_hindrance(&waits)).flatten();
         let hindrance = hindrance.as_ref();
         let subject = facts.select_subject(hindrance, &missing_writes, &table, &tally);
-        let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table, &tally);
+        let summary = Summary::new(
+            facts,
+            subject,
+            hindrance,
+            &missing_writes,
+            &table,
+            &tally,
+            cut_off.as_ref(),
+        );
         let overlaps = monitors
             .overlaps()
             .iter()
@@ -209,7 +219,7 @@ impl Report {
             waits,
             metrics: *monitors.metrics(),
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
-            cut_off_clause: cut_off_clause(run_info, history.end, cut_off.unwrap_or_default()),
+            cut_off,
             history,
         }
     }

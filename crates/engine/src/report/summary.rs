@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::check::RawFinding;
 use crate::report::circumstance::Circumstance;
+use crate::report::cut_off::CutOff;
 use crate::report::facts::Facts;
 use crate::report::hindrance::{Hindrance, MainHindrance};
 use crate::report::missing::{Fate, MissingWrites, Stop};
@@ -33,7 +34,7 @@ pub(crate) struct Summary {
     pub(super) late_writes: Requests,
     /// How much got done, if the run is harmless but unfinished. The outcome is then its reason.
     pub(super) count: Option<Count>,
-    /// The other reasons for that count.
+    /// The other reasons for that count, or else a lost write that the outcome leaves out.
     pub(super) other_reasons: Vec<Outcome>,
     /// How the work was held up, whichever sentence of the headline says so.
     pub(crate) hindrance: Option<MainHindrance>,
@@ -66,6 +67,7 @@ impl Summary {
         missing: &[MissingWrites],
         table: &Table,
         tally: &Tally,
+        cut_off: Option<&CutOff>,
     ) -> Self {
         let summarizer =
             Summarizer { facts, table, missing, tally, hindrance: hindrance.map(|it| it.kind) };
@@ -96,7 +98,7 @@ impl Summary {
         // The harm may be yet to come.
         let is_clean =
             verdict == Verdict::Harmless && count.is_none() && !facts.monitors.has_hindrance();
-        let caveat = facts.early_end().filter(|_| is_clean);
+        let caveat = cut_off.filter(|_| is_clean).cloned().map(Circumstance::CutOff);
         let problem = match outcome {
             _ if caveat.is_some() => None,
             _ if let Some(hindrance) = hindrance => Some(hindrance.finding),
@@ -111,9 +113,16 @@ impl Summary {
         let explained =
             if matches!(outcome, Outcome::Hindered(_)) { problem.as_ref() } else { finding };
 
+        let mut other_reasons = Vec::from_iter(reasons.map(|reason| reason.outcome));
+        // The tally is content with one plain write, but the reader should hear of one that was lost.
+        if is_clean && !matches!(outcome, Outcome::Missing { .. }) {
+            let lost = missing.iter().find(|it| it.fate == Fate::Lost && tally.lacks(it));
+            other_reasons.extend(lost.map(|writes| summarizer.missing(writes).outcome));
+        }
+
         Self {
             count,
-            other_reasons: reasons.map(|reason| reason.outcome).collect(),
+            other_reasons,
             circumstance: caveat.or_else(|| facts.circumstance(&outcome, explained, &rows)),
             outcome,
             other_harm: Requests::new(&other_harm),

@@ -180,7 +180,8 @@ impl Facts<'_> {
         let recorded = self.recorded_states(missing);
         let mut pieces = BTreeMap::new();
         for (client, program) in self.run_info.clients().zip(&self.run_info.programs) {
-            let leads = !program.releases || program.earliest_end > self.config.until;
+            let keeps_lock = !program.releases || program.earliest_end > self.config.until;
+            let leads = program.acquires && keeps_lock;
             // The index of the first step after the last sale that the stock cannot cover.
             let mut sold_out_until = 0;
             for write in &program.writes {
@@ -211,12 +212,24 @@ impl Facts<'_> {
             }
         }
         for piece in pieces.values_mut() {
-            let is_plain = matches!(piece.id, PieceId::Plain | PieceId::Round(_));
-            if is_plain && piece.failure().is_some_and(|it| it.stage == Stage::NotItsTurn) {
+            let Some(Failure { stage: Stage::NotItsTurn, write, .. }) = piece.failure() else {
+                continue;
+            };
+            if piece.id == PieceId::Plain || self.is_standby(write, missing) {
                 piece.state = PieceState::NotOwed;
             }
         }
         Tally { pieces: pieces.into_values().collect() }
+    }
+
+    /// Returns whether `write` is missing only because its client has stood by a healthy leader all along.
+    fn is_standby(&self, write: WriteStep, missing: &[MissingWrites]) -> bool {
+        let client = write.client.index();
+        self.run_info.programs[client].is_candidate
+            && self.history.clients[client].beliefs.is_empty()
+            && missing
+                .iter()
+                .any(|it| matches!(it.stop, Some(Stop::StoodBy(_))) && it.includes(write))
     }
 
     /// Returns the state of each write, as if no client went back to it after the run.
@@ -279,7 +292,7 @@ impl Facts<'_> {
         match write.tick {
             // Others may yet buy all that is left.
             _ if write.is_sale && self.run_info.clients().any(|it| self.may_continue(it)) => true,
-            Some(tick) if tick.at >= end => true,
+            Some(tick) if tick.at >= end => self.run_info.clients().any(|it| self.may_continue(it)),
             // A scheduled job does not catch up after a restart.
             Some(_) => self.may_continue(client) && is_ahead(),
             None => {

@@ -31,11 +31,11 @@ pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
     if progress.is_looping() { progress.last_new_step_at } else { progress.last_active_at }
 }
 
-/// Returns the clients whose reads or writes were cut off by the end of the run.
+/// Returns the clients that may still read or write after the end of the run.
 ///
 /// The `simulator` must have run `plan` to its end. The result is empty if a longer run would have
 /// no more reads or writes, for example because the remaining clients are blocked forever.
-pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<ProcessId> {
+pub(super) fn continuing_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<ProcessId> {
     if simulator.kernel.is_truncated() {
         return Vec::new();
     }
@@ -49,6 +49,7 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
     match progress.last_served_client {
         // The longer run ended without another read or write, so nothing was cut off.
         None if is_settled => clients.clear(),
+        None if are_standbys(simulator, plan, &clients) => clients.clear(),
         // No client had work left, but a request was still served after the end.
         Some(client) if clients.is_empty() => clients.push(client),
         _ => {}
@@ -64,6 +65,14 @@ pub(super) fn cut_off_clients(simulator: &mut Simulator, plan: &Plan) -> Vec<Pro
         }
     }
     clients
+}
+
+/// Returns whether all of `clients` are waiting for the lock, while a leader is at work.
+fn are_standbys(simulator: &Simulator, plan: &Plan, clients: &[ProcessId]) -> bool {
+    let mut all = simulator.clients.iter().zip(&plan.clients);
+    all.any(|(client, settings)| {
+        settings.behavior.campaign.is_some() && client.is_advancing(settings)
+    }) && clients.iter().all(|id| simulator.clients[id.index()].is_waiting())
 }
 
 /// Continues a run until no more operations that satisfy `is_relevant` can occur.

@@ -1,10 +1,8 @@
 //! Moves the end of a run when an edit would push part of its story past that end.
-//!
-//! A run ends at the scenario's `until`. It is *cut off* if a client had not finished its reads and
-//! writes by then.
 
 use serde::{Deserialize, Serialize};
 
+use crate::report::CutOff;
 use crate::run::{Run, compile};
 use crate::scenario::{Fault, Scenario};
 use crate::sim::id::ProcessId;
@@ -38,7 +36,7 @@ impl Extent {
             history.writes.iter().map(|write| write.decided_at).chain(skips).map(with_room);
         Self {
             until: scenario.until,
-            is_cut_off: run.report.cut_off_clause.is_some(),
+            is_cut_off: matches!(run.report.cut_off, Some(CutOff::Before(_))),
             active_count: active_count(run),
             last_end: pause_ends.chain(fault_ends).chain(write_ends).max().map(Instant::micros),
         }

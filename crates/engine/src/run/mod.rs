@@ -23,8 +23,8 @@ pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
 
-use crate::report::{Event, Report, Warning, story};
-use crate::run::ending::cut_off_clients;
+use crate::report::{Event, Report, Warning, WarningKind, story};
+use crate::run::ending::continuing_clients;
 use crate::scenario::{Errors, Expectation, Scenario, Timestamp};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::Instant;
@@ -115,8 +115,9 @@ impl Plan {
         let mut trace = Trace::default();
         simulator.run(&self, &mut trace);
 
-        let cut_off = cut_off_clients(&mut simulator, &self);
-        let report = Report::with_cut_off(&self.run_info, &self.config(), &trace, Some(&cut_off));
+        let continuing = continuing_clients(&mut simulator, &self);
+        let report =
+            Report::with_lookahead(&self.run_info, &self.config(), &trace, Some(&continuing));
         let simulated_records = simulator.kernel.record_count();
         Run {
             plan: self,
@@ -145,6 +146,18 @@ impl Run {
             text += &format!(" At {}: {}.", event.time, event.text);
         }
         text
+    }
+
+    /// Says how the run was cut off, as a clause, if it was.
+    pub fn cut_off_clause(&self) -> Option<String> {
+        Some(self.report.cut_off.as_ref()?.clause(&self.plan.run_info, self.report.history.end))
+    }
+
+    /// Returns the reasons that a test must not pass on this run, as clauses: it is cut off, or a
+    /// pause or a fault tested nothing.
+    pub fn why_inconclusive(&self) -> Vec<String> {
+        let unused = self.warnings.iter().filter(|it| it.kind == WarningKind::UnusedFault);
+        self.cut_off_clause().into_iter().chain(unused.map(ToString::to_string)).collect()
     }
 
     /// Returns the writes that reached a resource, in the order in which they were handled.

@@ -77,6 +77,13 @@ impl Run {
             return Some(format!("has no effect: {} is already down", self.name(process)));
         }
 
+        let is_client = |process| self.plan.run_info.role(process) == Role::Client;
+        let mut links =
+            fault.cuts.iter().copied().chain(fault.slow_link.map(|slow| slow.link)).peekable();
+        if links.peek().is_some() && links.all(|hop| is_client(hop.from) && is_client(hop.to)) {
+            return Some("has no effect: clients send each other no messages".to_owned());
+        }
+
         let has_finished = |client| self.has_finished_before(client, fault.at);
         let mut clients = self.plan.run_info.clients();
         match clients.find(|client| has_finished(*client) && affects_only(fault, *client)) {

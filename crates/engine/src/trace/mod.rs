@@ -98,6 +98,10 @@ pub struct ProgramInfo {
     pub(crate) last_start: Instant,
     /// Whether a lost lease can start the program over.
     pub(crate) restarts_on_loss: bool,
+    /// Whether the program requests the lock.
+    pub(crate) acquires: bool,
+    /// Whether the client only runs for leader: its library keeps the lock, and it never releases.
+    pub(crate) is_candidate: bool,
     /// Whether the program has a `release` step.
     pub(crate) releases: bool,
     /// The time at which the program would end if it never had to wait.

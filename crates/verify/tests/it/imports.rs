@@ -221,6 +221,7 @@ fn the_facts_of_a_report_come_before_their_wording() {
         "tally",
         "table",
         "wait",
+        "cut_off",
         "hindrance",
         "subject",
         "key_records",

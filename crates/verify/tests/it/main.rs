@@ -23,6 +23,7 @@ mod format;
 mod fuzz;
 mod gallery;
 mod golden;
+mod green;
 mod group;
 mod group_explore;
 mod group_rules;

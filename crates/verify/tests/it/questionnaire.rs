@@ -47,10 +47,7 @@ fn check_schedule(preset: &Preset, answers: &Questionnaire) {
     let healthy = design.run().expect("a valid design");
     // A new Kafka producer takes over without waiting, so harm needs no fault.
     let preempts = preset.system.keyword == "kafka";
-    // A leader keeps its lock, so the other client never gets to make its own update.
-    let has_standby =
-        preset.keeps_lock && healthy.report.is_unfinished() && !healthy.report.is_held_up();
-    assert!(preempts || has_standby || healthy.report.is_clean(), "{answers:?}");
+    assert!(preempts || healthy.report.is_clean(), "{answers:?}");
 
     let scenario = answers.scenario().expect("valid answers");
     let run = scenario.run().expect("a valid scenario");

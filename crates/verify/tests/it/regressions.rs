@@ -23,7 +23,7 @@ fn each_scenario_meets_its_expectation() {
     for NamedDocument { name, document } in documents_in(&format!("{DIRECTORY}/laws")) {
         let run = document.scenario.run().expect("a valid scenario");
         assert_eq!(run.check(&document.expect.expect("an `expect` block")), [], "{name}");
-        assert_eq!(run.report.cut_off_clause, None, "{name}");
+        assert_eq!(run.report.cut_off, None, "{name}");
     }
 }
 

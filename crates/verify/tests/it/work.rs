@@ -45,7 +45,7 @@ fn all_deposits_are_done_exactly_if_the_balance_includes_them() {
         let Run { plan, report, .. } = run(&scenario);
         // A queue's workers all make the same deposit.
         let are_deposits = file["resources"][0]["unit"] == "$" && !scenario.service.is_job_queue();
-        if !are_deposits || report.verdict == Verdict::Harmful || report.cut_off_clause.is_some() {
+        if !are_deposits || report.verdict == Verdict::Harmful || report.cut_off.is_some() {
             continue;
         }
         let clients = file["clients"].as_array().unwrap().iter();
@@ -75,7 +75,7 @@ fn a_charge_is_unfinished_exactly_if_it_never_happened() {
         let Run { plan, report, .. } = run(&scenario);
         let storage = plan.run_info.resources().next().unwrap();
         let is_empty = report.history.data_at(storage, report.history.end).is_empty();
-        assert_eq!(report.is_unfinished(), is_empty && report.cut_off_clause.is_none(), "{file}");
+        assert_eq!(report.is_unfinished(), is_empty && report.cut_off.is_none(), "{file}");
         unfinished_count += usize::from(is_empty);
     }
     assert!(unfinished_count > 10, "{unfinished_count}");

@@ -99,6 +99,12 @@ impl LockDesign {
             {
                 figure.explanation.caveats.push(Caveat::SlowRetries(interval));
             }
+            if metric == AvailabilityMetric::OutageTolerance
+                && holder.usage.period.is_some()
+                && !figure.is_bad()
+            {
+                figure.explanation.caveats.push(Caveat::OutageAtTick);
+            }
             figures.push(figure);
         }
         Ok(figures)

@@ -1,6 +1,7 @@
 //! The second sentence of a headline, if it is a recorded fact.
 
 use crate::report::circumstance::Circumstance;
+use crate::report::cut_off::CutOff;
 use crate::report::missing::Stop;
 use crate::report::table::Ground;
 use crate::report::wording::outcome::{names, quoted_value};
@@ -17,8 +18,8 @@ impl Circumstance {
         let token = token_noun(run_info);
         let service = describe::service(run_info);
         Some(match *self {
-            Self::Truncated => "the run was too long to finish".to_owned(),
-            Self::CutOff(ref clients) => {
+            Self::CutOff(CutOff::Truncated) => "the run was too long to finish".to_owned(),
+            Self::CutOff(CutOff::Before(ref clients)) => {
                 format!("the run ended before {} finished", names(run_info, clients))
             }
 

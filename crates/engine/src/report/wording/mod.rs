@@ -15,5 +15,4 @@ mod table;
 pub use harm::Harm;
 pub(super) use harm::harms;
 pub use headline::Headline;
-pub(super) use stop::cut_off_clause;
 pub use table::Cells;

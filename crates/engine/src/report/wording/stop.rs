@@ -1,6 +1,7 @@
 //! The wording of writes that never arrived, and of clients that stopped early.
 
 use crate::check::Termination;
+use crate::report::cut_off::CutOff;
 use crate::report::missing::{Fate, Loss, MissingWrites, Obstacle, Stop};
 use crate::report::tally::{Failure, Stage};
 use crate::sim::id::ProcessId;
@@ -155,21 +156,20 @@ impl Loss {
     }
 }
 
-/// Says that the run was cut off at `end`, unless no client was `unfinished`.
-pub(crate) fn cut_off_clause(
-    run_info: &RunInfo,
-    end: Instant,
-    unfinished: &[ProcessId],
-) -> Option<String> {
-    const MAX_NAMES: usize = 4;
-    let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
-    let all = match names[..] {
-        [] => return None,
-        [first, ..] if names.len() > MAX_NAMES => format!("{first} and {} others", names.len() - 1),
-        _ => describe::list(&names),
-    };
-    Some(format!(
-        "the run was cut off at {}, before {all} had finished",
-        run_info.time.instant(end)
-    ))
+impl CutOff {
+    /// Says that the run was cut off at `end`, as a clause.
+    pub fn clause(&self, run_info: &RunInfo, end: Instant) -> String {
+        const MAX_NAMES: usize = 4;
+        let Self::Before(clients) = self else {
+            return "the run was too long to finish".to_owned();
+        };
+        let names: Vec<_> = clients.iter().map(|client| run_info.name(*client)).collect();
+        let all = match names[..] {
+            [first, ..] if names.len() > MAX_NAMES => {
+                format!("{first} and {} others", names.len() - 1)
+            }
+            _ => describe::list(&names),
+        };
+        format!("the run was cut off at {}, before {all} had finished", run_info.time.instant(end))
+    }
 }

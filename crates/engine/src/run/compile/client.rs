@@ -229,12 +229,17 @@ impl<'a> Compiler<'a> {
             (0, Some(_)) => Some("acquire_timeout"),
             _ => None,
         };
+        let releases = ops().any(|op| op.kind == OpKind::Release);
+        let keeps_lock =
+            self.scenario.service.preset.as_ref().is_some_and(|it| it.preset.keeps_lock);
         ProgramInfo {
             writes,
             final_write,
             last_start: restarts.fold(starts, Instant::max),
             restarts_on_loss: behavior.may_start_over,
-            releases: ops().any(|op| op.kind == OpKind::Release),
+            acquires: behavior.acquires,
+            is_candidate: keeps_lock && !releases,
+            releases,
             earliest_end: client.first_step_at() + total_duration(&client.steps),
             wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),
         }

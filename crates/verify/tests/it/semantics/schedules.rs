@@ -80,11 +80,12 @@ fn only_an_idempotency_key_protects_the_job() {
 }
 
 #[test]
-fn a_key_that_all_rounds_share_gets_a_warning() {
+fn a_key_names_its_round_in_a_log_too() {
     let mut scenario = cron("5s");
     scenario["resources"] = json!([{ "name": "jobs", "check": "idempotency-key" }]);
-    let warnings = parse(&scenario).run().expect("a valid scenario").warnings;
-    assert_eq!(Vec::from_iter(warnings.iter().map(|it| &it.path)), ["resources[0].kind"]);
+    let run = parse(&scenario).run().expect("a valid scenario");
+    assert_eq!(run.warnings, []);
+    assert_eq!(run.final_data("jobs").unwrap().len(), 3);
 }
 
 #[test]
