@@ -115,10 +115,14 @@ impl Generator {
             let mut generator = Self::textbook(rng.fork(), system);
             let Some(design) = parse(&generator.file).filter(is_covered) else { continue };
             generator.design = design;
-            for _ in 0..generator.rng.usize(..MAX_EDITS) {
+            // After a long walk, few programs are plain enough for the oracle to count their rounds.
+            let is_plain_job =
+                generator.usages == [Usage::Deposit] && one_in(&mut generator.rng, 3);
+            let max_edits = if is_plain_job { MAX_EDITS / 10 } else { MAX_EDITS };
+            for _ in 0..generator.rng.usize(..max_edits) {
                 generator.try_edit(is_covered);
             }
-            if system.is_some() && one_in(&mut generator.rng, 5) {
+            if system.is_some() && (is_plain_job || one_in(&mut generator.rng, 5)) {
                 generator.try_schedule();
             }
             if gets_write_accepted(&generator.design) {
@@ -284,10 +288,10 @@ impl Generator {
         }
     }
 
-    /// Gives every client the first one's program, and has it try the lock only once. Most such
+    /// Gives every client the first one's program, and has it try the lock only once. Half of the
     /// designs also get idempotency keys, which may or may not be the same on every client.
     fn share_deposits(&mut self, file: &mut Value) {
-        let has_keys = !one_in(&mut self.rng, 3);
+        let has_keys = self.rng.bool();
         let shares_keys = !one_in(&mut self.rng, 4);
         let mut program = file["clients"][0]["steps"].clone();
         program[0] = json!({ "try_acquire": {} });

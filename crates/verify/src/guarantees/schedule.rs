@@ -270,8 +270,11 @@ impl Attacker<'_> {
         if design.clients.len() == 1 || one_in(self.rng, 4) {
             add_copy(&mut self.scenario, self.rng.usize(..design.clients.len()));
         }
+        // The nodes of a cron job compete for every round only if they are up from the start.
+        let are_all_up = design.period().is_some() && self.rng.bool();
         for index in 0..self.scenario.clients.len() {
-            self.scenario.clients[index].starts = Some(Instant::ZERO + self.duration());
+            self.scenario.clients[index].starts =
+                (!are_all_up).then(|| Instant::ZERO + self.duration());
             // With a lock service, the choice of node is part of the design.
             if design.group.is_some() && one_in(self.rng, 3) {
                 let node = pick(self.rng, design.nodes());
