@@ -36,7 +36,8 @@ pub(crate) struct Viewport {
     /// The record of the row under the pointer in the table of writes.
     pub pointed_row: Option<RecordId>,
     /// Whether long idle periods are shortened.
-    pub collapses_gaps: bool,
+    /// `None` until the user chooses.
+    pub collapses_gaps: Option<bool>,
     /// The kinds of repeated requests that are drawn as one bracket.
     pub folding: Folding,
     /// The handle that was held or focused last, for which the strip shows the outcomes.
@@ -68,7 +69,7 @@ impl Viewport {
             highlighted: None,
             pointed_line: None,
             pointed_row: None,
-            collapses_gaps: false,
+            collapses_gaps: None,
             folding: Folding::Repeats,
             followed: None,
             is_handle_held: false,

@@ -17,11 +17,12 @@ use crate::app::document::version::Version;
 use crate::app::edit::EditError;
 use crate::app::edit::program::fault_count;
 use crate::app::edit::selection::Selection;
-use crate::app::edit::{Edit, PauseRef, fencing};
+use crate::app::edit::{Edit, PauseRef, cure};
 use crate::app::run::ShownScenario;
 use id::DocumentId;
 use leaseline_draw::Shared;
-use leaseline_engine::scenario::{Errors, Scenario};
+use leaseline_engine::scenario::{Cure, Errors, Scenario};
+use leaseline_engine::sim::protocol::ReadMode;
 use series::{KeyPress, Series};
 use std::rc::Rc;
 
@@ -156,8 +157,8 @@ impl OpenDocument {
         if let Some(earlier) = self.way_back(edit, gesture) {
             return Ok(earlier.clone());
         }
-        if *edit == Edit::Fencing(true)
-            && let Some(restored) = self.with_fencing_restored()
+        if let Edit::Cure(is_on) = *edit
+            && let Some(restored) = self.with_cure_restored(is_on)
         {
             return Ok(restored);
         }
@@ -168,28 +169,36 @@ impl OpenDocument {
         Ok(scenario)
     }
 
-    /// Returns the committed scenario with the fencing that it last had, if that is now off.
-    fn with_fencing_restored(&self) -> Option<Scenario> {
+    /// Returns the committed scenario with its cure as it was when the switch last had this position.
+    fn with_cure_restored(&self, is_on: bool) -> Option<Scenario> {
         let scenario = &self.version.scenario;
-        if scenario.is_fenced() {
+        let has_position = |scenario: &Scenario| scenario.active_cure().is_some() == is_on;
+        if has_position(scenario) {
             return None;
         }
 
         let mut next = scenario;
         for past in self.history.past().take_while(|past| past.has_same_origin(&self.version)) {
-            if past.scenario.is_fenced() {
+            if has_position(&past.scenario) {
                 // Going back also removes what the checks relied on, such as a token counter.
-                let mut unfenced =
+                let mut switched_off =
                     Scenario { until: next.until, ..Scenario::clone(&past.scenario) };
-                unfenced.remove_fences();
-                return fencing::restored(scenario, &past.scenario).filter(|_| unfenced == **next);
+                switched_off.remove_cure();
+                let is_intact = scenario.cure() == Cure::ReadIndex || switched_off == **next;
+                return cure::restored(scenario, &past.scenario).filter(|_| is_intact);
             }
             next = &past.scenario;
         }
 
         // A reload loses the history, but not the document that was opened.
-        let original = Some(self.version.original()).filter(|original| original.is_fenced())?;
-        fencing::restored(scenario, original)
+        let original = Some(self.version.original()).filter(|original| has_position(original))?;
+        cure::restored(scenario, original)
+    }
+
+    /// Returns the read mode that turning ReadIndex off would bring back, if there was one.
+    pub(in crate::app) fn reads_before_cure(&self) -> Option<ReadMode> {
+        self.version.scenario.group.as_ref()?;
+        self.with_cure_restored(false)?.group?.reads
     }
 
     /// Describes the latest change in one sentence.
@@ -330,14 +339,14 @@ impl OpenDocument {
             _ if origin.scenario.service.system != scenario.service.system => {
                 systems::side_effects(&origin.scenario, &scenario)
             }
-            Edit::Fencing(true) if self.with_fencing_restored().is_some() => None,
+            Edit::Cure(true) if self.with_cure_restored(true).is_some() => None,
             Edit::Insert(ref insertion) => insertion.displacement(&self.shown),
             Edit::Attack(_, ref explanation) => Some(explanation.clone()),
             Edit::Client { .. } if fault_count(&scenario) < fault_count(&self.version.scenario) => {
                 Some("A pause or fault was tied to that step, so it was removed too.".to_owned())
             }
-            Edit::Fencing(true) | Edit::Check { .. } => {
-                fencing::side_effects(&self.version.scenario, &scenario)
+            Edit::Cure(true) | Edit::Check { .. } => {
+                cure::side_effects(&self.version.scenario, &scenario)
             }
             _ => None,
         };

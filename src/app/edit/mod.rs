@@ -4,9 +4,9 @@
 //! latest edit to the committed scenario.
 
 mod client;
+pub(crate) mod cure;
 pub(crate) mod experiment;
 mod fault;
-pub(crate) mod fencing;
 pub(crate) mod group;
 mod insertion;
 mod message;
@@ -33,7 +33,7 @@ pub(crate) use operation::{PAUSE_CLEARANCE, outside_pauses, stopped_ranges};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
 pub(crate) use resource::Contents;
 pub(crate) use step::{ClientEdit, NewStep, StepEdit};
-pub(crate) use system::issues_tokens;
+pub(crate) use system::{issues_tokens, without_switches};
 pub(crate) use value::{Path, ValueEdit};
 
 use crate::app::describe;
@@ -42,7 +42,7 @@ use crate::app::edit::tab::process_name;
 use leaseline_draw::view::interaction::control::Slider;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::model::service::System;
-use leaseline_engine::scenario::{Errors, Fault, FaultTime, PauseStart, Preset, Scenario};
+use leaseline_engine::scenario::{Cure, Errors, Fault, FaultTime, PauseStart, Preset, Scenario};
 use leaseline_engine::sim::id::StepId;
 use leaseline_engine::sim::protocol::{MessageName, Ttl};
 use leaseline_engine::sim::time::Instant;
@@ -123,8 +123,8 @@ pub(crate) enum Edit {
         /// The new check.
         check: Check,
     },
-    /// Switches fencing on or off.
-    Fencing(bool),
+    /// Switches the design's cure on or off.
+    Cure(bool),
     /// Changes the value at a path in the scenario's JSON.
     Value(Path, ValueEdit),
     /// Sets the values that sliders are bound to.
@@ -168,7 +168,7 @@ impl Edit {
             Self::RemoveStep { client, step } => program::remove(scenario, *client, *step)?,
             Self::Client { client, peers, edit } => edit.apply(scenario, *client, peers)?,
             Self::Contents(resource, contents) => contents.apply(scenario, *resource)?,
-            Self::Keys(resource, is_on) => fencing::set_keys(scenario, *resource, *is_on)?,
+            Self::Keys(resource, is_on) => cure::set_keys(scenario, *resource, *is_on)?,
             Self::RemovePause(target) => target.remove(scenario)?,
             Self::Message(message, edit) => edit.apply(scenario, *message)?,
             Self::Fault(index, edit) => edit.apply(scenario, *index)?,
@@ -187,12 +187,12 @@ impl Edit {
             }
             Self::Preset(preset) => system::set_preset(scenario, preset),
             Self::System(new) => system::set(scenario, *new),
-            Self::Check { resource, check } => fencing::set_check(scenario, *resource, *check)?,
-            Self::Fencing(true) => {
+            Self::Check { resource, check } => cure::set_check(scenario, *resource, *check)?,
+            Self::Cure(true) => {
                 *scenario =
-                    fencing::turned_on(scenario).map_err(|refusal| EditError(refusal.reason))?
+                    cure::turned_on(scenario).map_err(|refusal| EditError(refusal.reason))?
             }
-            Self::Fencing(false) => scenario.remove_fences(),
+            Self::Cure(false) => scenario.remove_cure(),
             Self::Value(path, edit) => edit.apply(path, scenario)?,
             Self::Sliders(sliders) => {
                 sliders.iter().try_for_each(|slider| slider::apply(slider, scenario))?;
@@ -256,8 +256,11 @@ impl Edit {
                     scenario.resources.get(*resource).map_or("", |resource| resource.name.as_str());
                 format!("{}: {}.", describe::leading_name(name), check.label())
             }
-            Self::Fencing(true) => "Fencing is on.".to_owned(),
-            Self::Fencing(false) => "Fencing is off.".to_owned(),
+            Self::Cure(is_on) => {
+                let cure = scenario.cure();
+                let verb = if cure == Cure::IdempotencyKeys { "are" } else { "is" };
+                format!("{} {verb} {}.", cure.title(), if *is_on { "on" } else { "off" })
+            }
             Self::Sliders(sliders) => {
                 let sentence = |slider: &Slider| format!("{}: {}.", slider.name, slider.text());
                 sliders.iter().map(sentence).collect::<Vec<_>>().join(" ")
@@ -332,7 +335,7 @@ impl Edit {
             }
             (Self::System(_), Self::System(_))
             | (Self::Preset(_), Self::Preset(_))
-            | (Self::Fencing(_), Self::Fencing(_))
+            | (Self::Cure(_), Self::Cure(_))
             | (Self::Ttl(_), Self::Ttl(_))
             | (Self::Replace(..), Self::Replace(..)) => true,
             _ => false,

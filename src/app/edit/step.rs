@@ -8,6 +8,7 @@ use leaseline_engine::sim::setting::keyword_enums;
 use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::direction::Direction;
+use crate::app::edit::cure::heed_rejections;
 use crate::app::edit::operation::{ensure_resource, later_sibling, new_operation};
 use crate::app::edit::program::{self, StepPath, WrittenStep, outline, step_at};
 use crate::app::edit::resource::add_read;
@@ -40,6 +41,7 @@ pub(crate) enum ClientEdit {
 pub(crate) enum ClientSwitch {
     CheckFirst(MessageName),
     StartOver(MessageName),
+    Renewal,
     Schedule,
     StopBeforeExpiry,
     UseWallClock,
@@ -118,7 +120,15 @@ impl ClientEdit {
             targets
                 .retain(|&index| index == client || edit.is_shared(action(client), action(index)));
         }
-        targets.into_iter().try_for_each(|index| self.apply_to(scenario, index))
+        targets.into_iter().try_for_each(|index| self.apply_to(scenario, index))?;
+        // These change what a client makes of a rejection, which the Fencing switch has set up.
+        if matches!(
+            self,
+            Self::Switch { switch: ClientSwitch::StopBeforeExpiry, .. } | Self::Lease("on_loss", _)
+        ) {
+            heed_rejections(scenario);
+        }
+        Ok(())
     }
 
     fn apply_to(&self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {

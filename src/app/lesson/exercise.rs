@@ -10,7 +10,7 @@ use crate::app::run::ShownScenario;
 use leaseline_draw::view::interaction::control::{ENDLESS, Emphasis, Slider, Target};
 use leaseline_draw::view::interaction::gesture::Precision;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
-use leaseline_engine::scenario::{Changes, Control, Scenario, print};
+use leaseline_engine::scenario::{Changes, Control, Cure, Scenario, print};
 use leaseline_engine::sim::protocol::Outcome;
 use leaseline_engine::sim::setting::keyword_enums;
 use leaseline_engine::sim::sort::SortCompact as _;
@@ -154,10 +154,13 @@ impl Setting {
 
     /// Returns the Fencing switch, if it changes nothing but the resources' checks.
     fn fencing(scenario: &Scenario) -> Option<Self> {
+        if scenario.cure() != Cure::Fencing {
+            return None;
+        }
         let position = |is_on: bool| {
             let mut switched = scenario.clone();
             if scenario.is_fenced() != is_on {
-                Edit::Fencing(is_on).apply(&mut switched).ok()?;
+                Edit::Cure(is_on).apply(&mut switched).ok()?;
             }
             let file = print(&switched);
             let mut values = Values::new();

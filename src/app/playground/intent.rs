@@ -222,7 +222,10 @@ impl Surface<'_> {
         let target = PointerTarget::Lane { process, is_on_line };
         if !can_pause && !tool.works_on_any_lane() {
             // A tool that the user has chosen shows where it cannot be used.
-            return (tool != Tool::Pause).then_some(Intent::click(target, Command::Rest));
+            let notice =
+                format!("That tool does not work on this row. {}.", tool.instruction(self.shown));
+            return (tool != Tool::Pause)
+                .then_some(Intent::click(target, Command::ShowNotice(notice)));
         }
         let drag = StrokeDrag::new(self, tool, process, at.x, pointer);
 

@@ -4,12 +4,15 @@
 use super::popover::Popover;
 use super::{AppProps, code, events, writes};
 use crate::app::describe::typeset;
+use crate::app::edit::cure::cannot_check;
 use crate::app::panels::ColumnTab;
+use crate::app::playground::shortfall::shortfall;
 use crate::app::state::App;
 use crate::ui::context::PageContext;
 use crate::ui::widgets::{TabButton, tab_list};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_engine::scenario::Cure;
 use yew::prelude::*;
 
 /// Returns whether there is a column, and the style sheet has room for it beside the drawing.
@@ -30,14 +33,31 @@ pub(super) fn column(app: &Shared<App>, context: &PageContext) -> Html {
     let has_settings = is_docked && app.settings.edit && settled.selection().is_some();
     html! {
         <div class={classes!("column", has_settings.then_some("has-settings"))}>
-            if let Some(text) = settled.document.side_effect() {
-                <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
-            }
+            { note(context) }
             { part(AppProps { app: settled.clone(), dispatch: dispatch.clone() }, tabs) }
             // With its own key, each tab starts at the top.
             <div key={current.id()} role="tabpanel" aria-labelledby={current.id()}>{ content }</div>
             if is_docked { <Popover app={settled.clone()} {is_docked} {dispatch} /> }
         </div>
+    }
+}
+
+/// Renders the column's one note: why a remedy is not enough, and what else the latest edit changed.
+fn note(PageContext { settled, explorer, .. }: &PageContext) -> Html {
+    let scenario = settled.scenario();
+    let conclusion = explorer.design.as_ref().map(|design| &design.conclusion);
+    let shortfall = shortfall(settled.shown(), conclusion);
+    let apis = if scenario.cure() == Cure::IdempotencyKeys { scenario.apis() } else { Vec::new() };
+    let aside = settled.document.side_effect().or_else(|| cannot_check(scenario, &apis));
+    // Both together would hide the rules at the end of the code.
+    let aside = aside.filter(|_| shortfall.is_none() || settled.code_tab().is_none());
+    html! {
+        if shortfall.is_some() || aside.is_some() {
+            <p class="changed" role="status" data-testid="changed">
+                if let Some(text) = shortfall { <span class="shortfall">{ typeset(&text) }{ " " }</span> }
+                if let Some(text) = aside { <span>{ typeset(&text) }</span> }
+            </p>
+        }
     }
 }
 

@@ -12,7 +12,7 @@ use crate::ui::context::PageContext;
 use crate::ui::dialogs::{OpenDialog, ci_dialog, help, share_dialog};
 use crate::ui::explanation::verdict;
 use crate::ui::playground::{
-    cut_off_notice, editor, fencing_control, has_own_error, warnings, with_code_panel,
+    cure_control, cut_off_notice, editor, has_own_error, warnings, with_code_panel,
 };
 use crate::ui::report::{actions, markdown_dialog};
 use crate::ui::shell::files::open_selected_file;
@@ -73,7 +73,7 @@ fn workbench(app: &App, context: &PageContext) -> Html {
     with_code_panel(app, context, editor(app, context))
 }
 
-/// Renders the embedded layout: timeline, verdict, fencing switch and play button.
+/// Renders the embedded layout: timeline, verdict, the cure's switch and play button.
 ///
 /// A screen reader treats a frame as a part of its host, which has the main landmark and the title.
 pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
@@ -87,7 +87,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
     }
 
     let has_messages_switch = app.controls.as_ref().is_none_or(|controls| controls.view);
-    let has_fencing_switch = app.controls.as_ref().is_none_or(|controls| controls.fencing);
+    let has_cure_switch = app.controls.as_ref().is_none_or(|controls| controls.fencing);
     let reset_label = "Reset the figure";
     let onreset = click(&context.dispatch, Command::Reset);
     html! {
@@ -99,7 +99,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
                     { icon_button("reset", reset_label, reset_label, Icon::RESET, onreset) }
                 }
                 if has_messages_switch { { messages_switch(app.settings.view, &context.dispatch) } }
-                if has_fencing_switch { { fencing_control(app, &context.dispatch) } }
+                if has_cure_switch { { cure_control(app, &context.dispatch) } }
             </header>
             { notice(app, context) }
             { workbench(app, context) }
@@ -130,7 +130,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
                 { playback_controls(app.viewport.playback.playing, &context.dispatch) }
                 { summary(app.shown().run(), app.now(), shows_cost) }
                 { messages_switch(app.settings.view, &context.dispatch) }
-                { fencing_control(app, &context.dispatch) }
+                { cure_control(app, &context.dispatch) }
                 <button type="button" class="button" data-testid="leave"
                     onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
             </footer>

@@ -29,8 +29,6 @@ pub(crate) use playback::{
     play_button, playback_controls, step_buttons, view_controls,
 };
 pub(crate) use preset::{preset_notes, with_code};
-pub(crate) use switch::{
-    Switch, SwitchButton, fencing_switch, messages_switch, option_switch, toggle,
-};
+pub(crate) use switch::{Switch, SwitchButton, messages_switch, option_switch, toggle};
 pub(crate) use table::table_head;
 pub(crate) use tabs::{TabButton, tab_list};

@@ -1,7 +1,6 @@
 //! Switches.
 
 use crate::app::command::Command;
-use crate::app::edit::Edit;
 use crate::ui::widgets::click;
 use leaseline_engine::scenario::ViewMode;
 use yew::prelude::*;
@@ -41,11 +40,6 @@ pub(crate) fn toggle(
             <span>{ label }</span>
         </button>
     }
-}
-
-/// Renders the fencing switch.
-pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html {
-    toggle("Fencing", "fencing", is_on, click(dispatch, Command::Edit(Edit::Fencing(!is_on))))
 }
 
 /// Renders the switch that adds the lock's messages, or Raft's, to the drawing.

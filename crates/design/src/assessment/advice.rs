@@ -38,7 +38,6 @@ const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting st
 const HARMLESS: &str = "A run without faults then does no harm.";
 /// The gain of a change that ends the harm in the user's own run.
 const RELIEVES: &str = "Your run then does no harm.";
-const STILL_UNPROTECTED: &str = "The design stays Unprotected.";
 const STILL_BLOCKED: &str = "The design is then Blocked, because the lock can get stuck.";
 /// The gain of the checks that a design with a job across resources can still get.
 const PROTECTS_RESOURCES: &str = "Protects each resource, but a job can still be left half done.";
@@ -602,6 +601,12 @@ impl Adviser {
         }
     }
 
+    /// Says that the changed design is Unprotected.
+    fn unprotected(&self) -> String {
+        let verb = if self.design.rating == Rating::Unprotected { "stays" } else { "is then" };
+        format!("The design {verb} Unprotected.")
+    }
+
     /// Describes what a change achieves, or returns `None` if it is not a fix.
     fn benefit(&self, attempt: &Attempt, changed: &Conclusion) -> Option<String> {
         let writes = self.writes(attempt);
@@ -649,10 +654,10 @@ impl Adviser {
                 && attempt.goal == Goal::Relieve
                 && has_role(attempt.proposal.id, Role::Guard) =>
             {
-                Some(format!("{STILL_UNPROTECTED} {}", changed.sentence))
+                Some(format!("{} {}", self.unprotected(), changed.sentence))
             }
             _ if needs_fault && is_about_harm => {
-                Some(format!("{STILL_UNPROTECTED} {}", attempt.trial.weakness()?))
+                Some(format!("{} {}", self.unprotected(), attempt.trial.weakness()?))
             }
             Rating::Unknown if !changed.needs_no_fault => {
                 Some("Whether it protects the data is unknown.".to_owned())
@@ -689,7 +694,7 @@ impl Adviser {
             _ if attempt.goal == Goal::Repair && self.loses_lease_without_fault() => {
                 "The holder still loses its lease without any fault.".to_owned()
             }
-            Rating::Unprotected => format!("{STILL_UNPROTECTED} {}", changed.sentence),
+            Rating::Unprotected => format!("{} {}", self.unprotected(), changed.sentence),
             Rating::Unknown => "No simulated run did harm, but a real one may.".to_owned(),
             _ => "Some client's work is lost.".to_owned(),
         }

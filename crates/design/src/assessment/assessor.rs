@@ -19,7 +19,7 @@ use crate::assessment::fix::{new_risk, sentences};
 use crate::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
 use crate::availability::{
     self, Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning,
-    has_same_settings, missed_rounds, with_omissions,
+    forgotten_release, has_same_settings, missed_rounds, with_omissions,
 };
 use crate::questionnaire::{Questionnaire, most_instructive};
 use crate::remedy::{Planner, Role};
@@ -97,6 +97,7 @@ pub struct Assessor {
     incident: Option<Incident>,
     impatient_waiter: Option<ImpatientWaiter>,
     missed_rounds: Option<String>,
+    forgotten_release: Option<String>,
     options: Options,
     detail: Detail,
     stage: Stage,
@@ -126,6 +127,7 @@ impl Assessor {
             incident: incident(&scenario, is_from_questions),
             impatient_waiter: ImpatientWaiter::find(&scenario),
             missed_rounds: missed_rounds(&scenario),
+            forgotten_release: forgotten_release(&scenario),
             is_from_questions,
             facts,
             options,
@@ -202,7 +204,7 @@ impl Assessor {
             incident: self.incident.clone(),
             figures: self.availability.figures.clone(),
             ends_with_connection: self.scenario.service.system.releases_on_disconnect,
-            starvation: self.explorer.starvation(),
+            starvation: self.explorer.starvation().or_else(|| self.forgotten_release.clone()),
             missed_rounds: self.missed_rounds.clone(),
             impatience: self.impatient_waiter.map(ImpatientWaiter::sentence),
             code: design_code(&self.scenario),

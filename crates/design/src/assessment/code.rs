@@ -99,6 +99,7 @@ fn target_code(scenario: &Scenario, index: usize, checks: &[Check]) -> Vec<CodeB
             .then(|| token_name.unwrap_or("the number that came with the lock")),
         version: checks.contains(&Check::Version).then_some(service.system.vocabulary.version),
         has_key,
+        is_scheduled: scenario.period().is_some(),
         is_for_go: service
             .preset
             .iter()

@@ -80,6 +80,8 @@ pub(super) struct Table<'a> {
     pub(super) version: Option<&'static str>,
     /// Whether the table records an idempotency key with each write.
     pub(super) has_key: bool,
+    /// Whether the nodes of a cron job write to it.
+    pub(super) is_scheduled: bool,
     pub(super) placeholders: Placeholders,
     /// Whether the library is for Go.
     pub(super) is_for_go: bool,
@@ -170,12 +172,17 @@ impl Table<'_> {
         } else {
             format!("{update};")
         };
+        let key = if self.is_scheduled {
+            "the job and the time at which its round was due; the same on every node"
+        } else {
+            "unique to this job, and the same on every attempt"
+        };
         let parameters = [
             ID,
             Parameter { name: "body", meaning: "the new body" },
             Parameter { name: "token", meaning: "the token" },
             Parameter { name: "version", meaning: "the version that you read" },
-            Parameter { name: "key", meaning: "unique to this job, and the same on every attempt" },
+            Parameter { name: "key", meaning: key },
         ];
         let mut lines = self.placeholders.bind(&statement, &parameters);
         lines.extend(self.outcomes().into_iter().map(|outcome| format!("-- {outcome}")));

@@ -97,7 +97,14 @@ impl DesignReport {
             metric: None,
         };
         if let Some(sentence) = &self.missed_rounds {
-            return Some(card("Rounds are missed without any fault", sentence));
+            let lost_lease = self
+                .figure(AvailabilityMetric::PauseTolerance)
+                .filter(|pause| pause.value == FigureValue::Never && !pause.needs_longer_job());
+            let reason = lost_lease.map_or("", |pause| &pause.sentence);
+            return Some(card(
+                "Rounds are missed without any fault",
+                format!("{sentence} {reason}").trim_end(),
+            ));
         }
         if let Some(sentence) = &self.starvation {
             return Some(card("Work stops without any fault", sentence));

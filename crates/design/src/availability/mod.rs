@@ -10,18 +10,18 @@ mod figure;
 mod lock;
 mod raft;
 pub mod reason;
-mod rounds;
 mod search;
 mod switch;
 mod tune;
+mod undone;
 mod watch;
 mod wording;
 
 pub(crate) use figure::with_omissions;
 pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue};
-pub(crate) use rounds::missed_rounds;
 pub use tune::{Proposal, Tuning, tune};
 pub(crate) use tune::{has_same_settings, tune_after};
+pub(crate) use undone::{forgotten_release, missed_rounds};
 pub(crate) use wording::OUTAGE_AT_TICK;
 
 use leaseline_engine::run::compile;

@@ -15,7 +15,7 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::LossCause;
 use crate::sim::protocol::Outcome::Accepted;
 use crate::sim::protocol::{
-    BeliefEnd, LossSignal, MessageName, Note, ReadMode, RequestKind, SkipCause,
+    BeliefEnd, LossSignal, MessageName, Note, ReadMode, RequestError, RequestKind, SkipCause,
 };
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::Message;
@@ -27,6 +27,8 @@ use crate::verdict::FindingId;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Circumstance {
     CutOff(CutOff),
+    /// A client that would have redone a rejected write heard no answer before its timeout.
+    StoppedWaiting(ProcessId),
 
     /// These writes carried tokens to a resource that checks nothing.
     Unchecked {
@@ -167,6 +169,20 @@ impl Circumstance {
 }
 
 impl<'a> Facts<'a> {
+    /// Returns the timeout that kept a client from redoing a write that did not land.
+    pub(super) fn stopped_waiting(
+        &self,
+        WriteStep { client, n }: WriteStep,
+    ) -> Option<Circumstance> {
+        let would_redo = self.run_info.programs[client.index()].restarts_on_loss
+            || self.run_info.write_info(client, n)?.retry_from.is_some();
+        let last_attempt = self.write_attempts(client).get(&n)?.last()?.name;
+        let has_timed_out = self.history.clients[client.index()].notes.iter().any(|entry| {
+            matches!(entry.note, Note::RequestFailed { request, error: RequestError::TimedOut, .. } if request == last_attempt)
+        });
+        (would_redo && has_timed_out).then_some(Circumstance::StoppedWaiting(client))
+    }
+
     /// Returns the most telling fact about an outcome, given its finding and the rows that it counts.
     pub(super) fn circumstance(
         &self,

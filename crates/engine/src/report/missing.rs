@@ -145,6 +145,11 @@ impl MissingWrites {
         self.client == write.client && self.numbers.contains(&write.n)
     }
 
+    /// Returns whether the client never got the lock from one that has finished, but keeps renewing.
+    pub const fn awaits_forgotten_release(&self) -> bool {
+        matches!(self.stop, Some(Stop::Blocked { had_lock: false, by: Some(Obstacle::Renewer(_)) }))
+    }
+
     /// Returns whether the client never got the lock for these writes.
     pub(super) fn lacked_lock(&self) -> bool {
         let was_denied = matches!(
@@ -231,13 +236,7 @@ impl<'a> Facts<'a> {
                 RoundSkip::Denied => self.denial_stop(client, skip),
                 RoundSkip::MissedTick => Stop::MissedTick,
                 RoundSkip::Restarted => Stop::LeftRound,
-                RoundSkip::LeaseLost => match self.loss_stop(client, skip) {
-                    // The client has not quit.
-                    Stop::CheckFailed | Stop::Terminated(_) => {
-                        Stop::GaveUpLease(LossSignal::CheckFailed)
-                    }
-                    stop => stop,
-                },
+                RoundSkip::LeaseLost => self.loss_stop(client, skip),
             };
             let is_skipped = |n: &mut u16| {
                 self.run_info.write_info(client, *n).is_some_and(|it| (from..to).contains(&it.step))
@@ -255,7 +254,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns the requests that a client sent for each of its writes, by the write's number.
-    fn write_attempts(&self, client: ProcessId) -> BTreeMap<u16, Vec<&'a Message>> {
+    pub(super) fn write_attempts(&self, client: ProcessId) -> BTreeMap<u16, Vec<&'a Message>> {
         let mut attempts = BTreeMap::<u16, Vec<&Message>>::new();
         for message in &self.history.messages {
             let name = message.name;
@@ -431,19 +430,22 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Returns the stop of a client that quit at `exit` because it considered its lease lost.
+    /// Returns the stop of a client that left its work at `exit` because it considered its lease lost.
     fn loss_stop(&self, client: ProcessId, exit: &ClientNote) -> Stop {
         let notes = self.history.clients[client.index()].notes.iter();
         let mut earlier = notes.filter(|entry| entry.record <= exit.record);
         let loss = earlier.rfind(|entry| matches!(entry.note, Note::LossDetected { .. }));
         let Some(&ClientNote { at, note: Note::LossDetected { signal, .. }, .. }) = loss else {
-            return Stop::Terminated(Termination::Exited);
+            // A check also fails if there is no lease to lose.
+            return Stop::GaveUpLease(LossSignal::CheckFailed);
         };
 
         let has_just_resumed = self.history.pauses_of(client).any(|pause| pause.range.to == at);
         let was_holding = self.history.holder_at(at).is_some_and(|it| it.client == client);
         match signal {
-            LossSignal::CheckFailed => Stop::CheckFailed,
+            LossSignal::CheckFailed if matches!(exit.note, Note::Exited { .. }) => {
+                Stop::CheckFailed
+            }
             LossSignal::Deadline if has_just_resumed => Stop::Overslept,
             _ if was_holding => Stop::GaveUpLease(signal),
             _ => Stop::LostLease(signal),

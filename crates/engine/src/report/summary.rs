@@ -113,6 +113,10 @@ impl Summary {
         let explained =
             if matches!(outcome, Outcome::Hindered(_)) { problem.as_ref() } else { finding };
 
+        let is_about_write = !matches!(outcome, Outcome::Hindered(_));
+        let timeout =
+            count.filter(|_| is_about_write).and_then(|it| facts.stopped_waiting(it.example));
+
         let mut other_reasons = Vec::from_iter(reasons.map(|reason| reason.outcome));
         // The tally is content with one plain write, but the reader should hear of one that was lost.
         if is_clean && !matches!(outcome, Outcome::Missing { .. }) {
@@ -123,7 +127,9 @@ impl Summary {
         Self {
             count,
             other_reasons,
-            circumstance: caveat.or_else(|| facts.circumstance(&outcome, explained, &rows)),
+            circumstance: caveat
+                .or(timeout)
+                .or_else(|| facts.circumstance(&outcome, explained, &rows)),
             outcome,
             other_harm: Requests::new(&other_harm),
             late_writes: Requests::new(&late_writes),

@@ -178,10 +178,12 @@ impl Facts<'_> {
             return Tally::default();
         }
         let recorded = self.recorded_states(missing);
+        // A loop that has come to its end was a job, and its client no leader.
+        let has_forgotten_release = missing.iter().any(MissingWrites::awaits_forgotten_release);
         let mut pieces = BTreeMap::new();
         for (client, program) in self.run_info.clients().zip(&self.run_info.programs) {
             let keeps_lock = !program.releases || program.earliest_end > self.config.until;
-            let leads = program.acquires && keeps_lock;
+            let leads = program.acquires && keeps_lock && !has_forgotten_release;
             // The index of the first step after the last sale that the stock cannot cover.
             let mut sold_out_until = 0;
             for write in &program.writes {

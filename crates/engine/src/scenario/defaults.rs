@@ -97,18 +97,11 @@ impl Service {
         changed
     }
 
-    /// Returns whether an application can get a fencing token from this system, given the right
-    /// settings.
-    pub fn can_issue_tokens(&self) -> bool {
-        self.system.vocabulary.token.is_some()
-    }
-
-    /// Selects the system's most reliable source of fencing tokens. If that changed a setting,
-    /// returns the source as a noun phrase, such as "the lock node's czxid".
-    pub fn use_best_token(&mut self) -> Option<&'static str> {
-        let token = self.system.vocabulary.token?;
-        let is_changed = self.configure(token.settings);
-        if is_changed { token.name } else { None }
+    /// Selects the system's most reliable source of fencing tokens, if it has any.
+    pub fn use_best_token(&mut self) {
+        if let Some(token) = self.system.vocabulary.token {
+            self.configure(token.settings);
+        }
     }
 
     /// Returns the default settings of a client that requests `ttl`. The client's timers are based

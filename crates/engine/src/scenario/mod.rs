@@ -3,12 +3,12 @@
 //! A file becomes a [`Document`] in three passes: parsing the JSON, deserializing it into a
 //! [`Scenario`], and validating names and limits.
 
+mod cure;
 pub mod defaults;
 mod document;
 mod duration;
 pub(crate) mod error;
 mod expect;
-mod fencing;
 mod figure;
 mod format;
 pub mod json;
@@ -25,6 +25,7 @@ mod start_time;
 mod timestamp;
 pub(crate) mod validate;
 
+pub use cure::Cure;
 pub use document::{Document, Variant};
 pub use error::{Error, ErrorKind, Errors};
 pub use expect::{

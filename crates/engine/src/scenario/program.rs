@@ -157,6 +157,7 @@ fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16) {
             end: 0,
             every,
             is_scheduled,
+            periods_before: 0,
             tick: None,
         });
         flat.extend(timed.map(|round| op(FlatKind::AwaitRound(round))));

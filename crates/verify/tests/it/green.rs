@@ -117,6 +117,31 @@ fn the_report_counts_rounds() {
 }
 
 #[test]
+fn a_forgotten_release_shows_in_the_report_and_after_a_loop() {
+    assert!(report("forgotten-unlock").cards()[1].sentence.contains("without releasing"));
+    assert_eq!(report("healthy-leader").starvation, None);
+
+    let mut file = print(&scenario("forgotten-unlock"));
+    for client in file["clients"].as_array_mut().unwrap() {
+        let job = client["steps"].as_array_mut().unwrap().split_off(1);
+        client["steps"] = json!([{ "acquire": {} }, { "repeat": { "times": 3, "steps": job } }]);
+    }
+    assert_eq!(fixtures::run(&file).report.headline.outcome, "3 of 6 deposits landed.");
+}
+
+#[test]
+fn a_node_that_starts_later_runs_later_rounds() {
+    let mut file = print(&scenario("form-unknown"));
+    file["clients"][1]["starts"] = json!("10m");
+    for client in file["clients"].as_array_mut().unwrap() {
+        client["steps"].as_array_mut().unwrap().insert(0, json!({ "work": "1s" }));
+    }
+    let run = fixtures::run(&file);
+    assert!(run.report.is_clean(), "{}", run.report.headline);
+    assert_eq!(run.final_data("storage").unwrap(), ["$160"]);
+}
+
+#[test]
 fn nothing_that_the_form_makes_is_cut_off() {
     let presets = Preset::all().iter().map(|preset| preset.name.as_str());
     for lock in presets.chain(System::ALL.iter().map(|system| system.keyword)) {

@@ -152,12 +152,13 @@ pub(super) struct RulesProps {
     /// `None` if the code is read-only.
     pub editor: Option<ClientEditor>,
     pub schedule: Option<Experiment>,
+    pub renewal: Option<Experiment>,
     pub stop_before_expiry: Option<Experiment>,
 }
 
 /// Renders the lines below a client's steps.
 pub(super) fn rules(
-    RulesProps { lines, editor, schedule, stop_before_expiry }: &RulesProps,
+    RulesProps { lines, editor, schedule, renewal, stop_before_expiry }: &RulesProps,
 ) -> Html {
     let code = |line: &RuleLine| match (editor, line.setting) {
         (Some(editor), Some(setting)) => {
@@ -165,16 +166,28 @@ pub(super) fn rules(
         }
         _ => line.text().into(),
     };
-    let switch = editor.as_ref().zip(stop_before_expiry.clone()).map(|(editor, experiment)| {
-        html! { <li>{ editor.switch("Stop before expiry", "stop-before-expiry", experiment) }</li> }
-    });
+    let switch = |label, testid, experiment: &Option<Experiment>| {
+        Some(html! { <li>{ editor.as_ref()?.switch(label, testid, experiment.clone()?) }</li> })
+    };
     let item = |line: &RuleLine| {
-        // Only the switch brings a deadline into use, so that a margin may be 0.
-        let is_margin = matches!(line.setting, Some(RuleSetting::Margin(_)));
+        let own_switch = match line.setting {
+            Some(RuleSetting::Renewal(_)) => switch("Renew the lease", "renewal", renewal),
+            Some(RuleSetting::Margin(_)) => {
+                switch("Stop before expiry", "stop-before-expiry", stop_before_expiry)
+            }
+            _ => None,
+        };
+        // A rule that is off keeps its field only if nothing else can turn it on. Without a lease
+        // that expires, there is nothing to turn on.
+        let is_about_expiry =
+            matches!(line.setting, Some(RuleSetting::Renewal(_) | RuleSetting::Margin(_)));
+        let needs_field = editor.is_some()
+            && own_switch.is_none()
+            && (stop_before_expiry.is_some() || !is_about_expiry);
         html! {
             <>
-                if is_margin { { switch.clone() } }
-                if !line.is_off() || (editor.is_some() && !is_margin) {
+                { own_switch }
+                if !line.is_off() || needs_field {
                     <li class={classes!("code-line", line.is_off().then_some("is-idle"))}>
                         <div>
                             <code translate="no">{ code(line) }</code>
@@ -187,10 +200,8 @@ pub(super) fn rules(
     };
     html! {
         <ul class="code-lines rules" aria-label="Rules" data-testid="rules">
-            if let Some((editor, schedule)) = editor.as_ref().zip(schedule.clone()) {
-                <li>{ editor.switch("Run on a schedule (cron)", "schedule", schedule) }</li>
-            }
             { for lines.iter().map(item) }
+            { switch("Run on a schedule (cron)", "schedule", schedule) }
         </ul>
     }
 }

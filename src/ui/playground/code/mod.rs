@@ -90,7 +90,8 @@ pub(super) fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
                 lines: app.rule_lines(client),
                 editor: app.can_edit_code().then(|| editor.clone()),
                 schedule: Experiment::schedule(settled.scenario(), client),
-                stop_before_expiry: Experiment::stop_before_expiry(settled.shown(), client),
+                renewal: Experiment::renewal(settled.scenario(), client),
+                stop_before_expiry: Experiment::stop_before_expiry(settled.scenario(), client),
             };
             html! {
                 <>

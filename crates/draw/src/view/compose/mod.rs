@@ -145,7 +145,8 @@ impl Scene {
         }
 
         // The drawing grows downward to make room for the strip and the notice.
-        let strip_height = options.strip.map_or(Px::ZERO, |it| strip::height(&scale, it.is_fenced));
+        let strip_height =
+            options.strip.map_or(Px::ZERO, |it| strip::height(&scale, it.cure.is_some()));
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
         let size = timeline_size.shifted(Px::ZERO, strip_height + notice_height);
         let frame = Frame {
@@ -218,8 +219,8 @@ fn fit_to_window(layout: &Layout, metrics: &Metrics, timeline_height: Px) -> Opt
     let available = layout.max_height? as i32;
     // The tallest strip counts even if it is absent, so that neither the first pause nor fencing
     // resizes the drawing.
-    let is_fenced = true;
-    let needed = (timeline_height + strip::height(&metrics.scale, is_fenced)).whole_pixels();
+    let has_second_row = true;
+    let needed = (timeline_height + strip::height(&metrics.scale, has_second_row)).whole_pixels();
 
     let side_count = 2 * metrics.thin_lane_count;
     let share = (available - needed).checked_div(side_count).unwrap_or(0);

@@ -21,8 +21,8 @@ const BOTTOM_MARGIN: Px = px(5);
 const ROW_PITCH: Px = px(22);
 
 /// Returns the height of a strip. Without a gutter that is wide enough, the heading gets a line.
-pub(crate) fn height(scale: &TimeScale, is_fenced: bool) -> Px {
-    let second_row = if is_fenced { ROW_PITCH } else { Px::ZERO };
+pub(crate) fn height(scale: &TimeScale, has_second_row: bool) -> Px {
+    let second_row = if has_second_row { ROW_PITCH } else { Px::ZERO };
     heading_height(scale) + TOP_MARGIN + BAR_HEIGHT + second_row + BOTTOM_MARGIN
 }
 
@@ -40,7 +40,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
     let bar_top = top + heading_height(&frame.scale) + TOP_MARGIN;
     let bar = Span::with_length(bar_top, BAR_HEIGHT);
     let second_bar = Span::with_length(bar_top + ROW_PITCH, BAR_HEIGHT);
-    let all_bars = if strip.is_fenced { bar.union(second_bar) } else { bar };
+    let all_bars = if strip.cure.is_some() { bar.union(second_bar) } else { bar };
     let scale = frame.scale;
     let area = |range: TimeRange, bar: Span| {
         let x_span = Span::new(scale.x_clamped(range.from), scale.x_clamped(range.to));
@@ -61,13 +61,16 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
         bars.iter().map(|bar| bar.figure(frame)).collect()
     };
     figures.extend(row_figures(&strip.rows.actual, bar));
-    if strip.is_fenced && !strip.rows.unfenced.is_empty() {
-        let texts = texts!["Without fencing", "No fencing", "No fence"];
+    if let Some(cure) = strip.cure
+        && !strip.rows.uncured.is_empty()
+    {
+        let noun = cure.noun();
+        let texts = texts!["Without {noun}", "No {noun}", "Without"];
         let heading =
             frame.fit(&texts, frame.gutter(), second_bar.center(), Anchor::Start, Tone::Plain);
         figures
             .push(Figure::new(Vec::from_iter(heading.map(Shape::from))).test_id("strip-unfenced"));
-        figures.extend(row_figures(&strip.rows.unfenced, second_bar));
+        figures.extend(row_figures(&strip.rows.uncured, second_bar));
     }
     if let Some(stretch) = strip.exception().filter(|stretch| frame.is_on_axis(stretch.from)) {
         let point = area(TimeRange::new(stretch.from, stretch.to), bar);
@@ -92,10 +95,16 @@ fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
     if strip.event.is_empty() {
         return Vec::new();
     }
+    let row_label = strip.cure.and_then(|cure| {
+        let noun = cure.noun();
+        let texts = texts!["With {noun}", "With"];
+        frame.fit(&texts, frame.gutter(), bar.center(), Anchor::Start, Tone::Plain)
+    });
     if !has_gutter(&frame.scale) {
         // The pointer passes between the heading and the bar.
         let at = Point::new(x, bar.start - px(8));
-        return vec![Label::truncated(&heading, at, Tone::Strong, frame.size.x - x * 2).into()];
+        let heading = Label::truncated(&heading, at, Tone::Strong, frame.size.x - x * 2);
+        return [heading].into_iter().chain(row_label).map(Shape::from).collect();
     }
 
     let width = frame.gutter().length() - px(2);
@@ -110,6 +119,9 @@ fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
             line(&heading[..index], bar.end - LINE_HEIGHT),
             line(&heading[index + 1..], bar.end),
         ],
+        None if let Some(label) = row_label => {
+            vec![line(&heading, baseline - LINE_HEIGHT), label.into()]
+        }
         None => vec![line(&heading, baseline)],
     }
 }
@@ -244,9 +256,10 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
 impl Strip {
     /// Names the outcome at a point in the strip's `area`, which a narrow cell has no room for.
     pub fn describe_at(&self, frame: &Frame, area: Area, at: Point) -> Option<String> {
-        let is_second_row = self.is_fenced && at.y > area.y + ROW_PITCH;
-        let row = if is_second_row { &self.rows.unfenced } else { &self.rows.actual };
-        let prefix = if is_second_row { "without fencing, " } else { "" };
+        let is_second_row = self.cure.is_some() && at.y > area.y + ROW_PITCH;
+        let row = if is_second_row { &self.rows.uncured } else { &self.rows.actual };
+        let left_out = self.cure.filter(|_| is_second_row);
+        let prefix = left_out.map_or(String::new(), |cure| format!("without {}, ", cure.noun()));
         let stretch = row.iter().rfind(|it| frame.scale.x_clamped(it.from) <= at.x)?;
         let clause = stretch_clause(stretch, frame.time_format);
         Some(describe::typeset(&describe::capitalized(&format!("{prefix}{clause}"))))

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use leaseline_analysis::sweep::{Edge, OutcomeClass, Parameter, Rows, RunOutcome, Stretch, Sweep};
 use leaseline_engine::report::main_causes;
 use leaseline_engine::run::Extent;
+use leaseline_engine::scenario::Cure;
 use leaseline_engine::scenario::{Cut, Fault};
 use leaseline_engine::sim::id::{ProcessId, RecordId};
 use leaseline_engine::sim::kernel::MessageFault;
@@ -27,8 +28,8 @@ pub struct Strip {
     /// The event whose time the strip varies, as a clause: "A wakes". Empty until there is a sweep.
     pub(crate) event: String,
     pub(crate) rows: Rc<Rows>,
-    /// Whether there is room for the second row, even before it has been computed.
-    pub(crate) is_fenced: bool,
+    /// The cure that the second row leaves out. That row has room even before it has been computed.
+    pub(crate) cure: Option<Cure>,
     /// The value that the strip varies.
     pub parameter: Option<Parameter>,
     /// The start and the end of the span that the value belongs to, such as a pause.
@@ -46,7 +47,7 @@ pub struct Strip {
 impl Strip {
     /// Creates a blank strip that takes as much room as any other of `scenario`.
     pub fn empty(scenario: &Scenario) -> Self {
-        Self { is_fenced: scenario.is_fenced(), ..Self::default() }
+        Self { cure: scenario.active_cure(), ..Self::default() }
     }
 
     /// Creates the strip of a sweep, pointing at the handle's position in `scenario`.
@@ -59,7 +60,7 @@ impl Strip {
         Self {
             event: swept_event(sweep, run),
             rows,
-            is_fenced: sweep.scenario.is_fenced(),
+            cure: sweep.scenario.active_cure(),
             parameter: Some(sweep.parameter),
             span: sweep.span,
             pointer,
@@ -90,7 +91,7 @@ impl Strip {
         };
         let mut rows = Rows::clone(&self.rows);
         rows.actual.dedup_by(merge);
-        rows.unfenced.dedup_by(merge);
+        rows.uncured.dedup_by(merge);
         Self { pointer: None, rows: Rc::new(rows), ..self }
     }
 
@@ -131,8 +132,8 @@ impl Strip {
         let now = self.pointer.map_or(String::new(), |at| format!(", now {}", time.instant(at)));
         let event = &self.event;
         let mut text = format!("If {event} at another time{now}: {}.", clauses(&self.rows.actual));
-        if self.is_fenced {
-            text += &format!(" Without fencing: {}.", clauses(&self.rows.unfenced));
+        if let Some(cure) = self.cure {
+            text += &format!(" Without {}: {}.", cure.noun(), clauses(&self.rows.uncured));
         }
         Some(text)
     }
@@ -195,6 +196,7 @@ pub fn sweep(scenario: &Scenario, run: &Run, parameter: Parameter) -> Option<Swe
         axis_end,
         step: Precision::Fine.scale(default_tick(axis_end)),
         extent: Some(Extent::of(scenario, run)),
+        uncured_reads: None,
     };
     // From an origin of zero, the position of a duration is that duration.
     let length = sweep.position_in(scenario).map(|end| end.since(Instant::ZERO));

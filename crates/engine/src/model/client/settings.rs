@@ -127,6 +127,8 @@ pub struct TimedRound {
     pub repeat: u16,
     /// The number of earlier rounds.
     pub index: u16,
+    /// For a scheduled job, the number of whole periods before its client starts.
+    pub(crate) periods_before: u32,
     /// The index in the program of the first operation after the round.
     pub end: u16,
     /// The least time between the starts of two rounds.
@@ -151,7 +153,9 @@ impl ClientSettings {
 impl TimedRound {
     /// Returns the number that identifies the round's work, from 1.
     pub fn number(self) -> u32 {
-        self.tick.map_or(u32::from(self.index) + 1, |tick| tick.round)
+        self.tick.map_or(self.periods_before.saturating_add(u32::from(self.index) + 1), |tick| {
+            tick.round
+        })
     }
 }
 

@@ -78,6 +78,9 @@ impl Circumstance {
                 Ground::Version { .. } => "each had an old version".to_owned(),
                 _ => return None,
             },
+            Self::StoppedWaiting(client) => {
+                format!("{} stopped waiting, and never heard an answer", name(client))
+            }
             Self::VersionTaken(by) => format!("{}'s late write had changed the version", name(by)),
             Self::Redone(client) => format!("{} tried again and succeeded", name(client)),
             Self::FaultFree => "no write was accepted, even without a fault".to_owned(),

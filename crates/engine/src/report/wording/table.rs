@@ -295,6 +295,13 @@ impl Row {
             Some(FindingId::DuplicateEffect) if numeric.is_some() && data.repeated.count == 0 => {
                 Some("the job had already been done".to_owned())
             }
+            None if let (Intent::Read(Some(read)), Content::Value(Some(now))) =
+                (&self.intent, &data.content)
+                && self.replica.is_some()
+                && read != now =>
+            {
+                Some("not stale: the read began before that write was confirmed".to_owned())
+            }
             _ => None,
         });
         clauses.join("; ")

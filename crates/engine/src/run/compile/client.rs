@@ -108,7 +108,16 @@ impl<'a> Compiler<'a> {
                 FlatKind::Step(step) => self.compile_step(step, &program, &rounds),
                 FlatKind::AwaitRound(round) => {
                     let tick = client.tick(round.index).filter(|_| round.repeat == 0);
-                    OpKind::AwaitRound(*rounds.push_mut(TimedRound { tick, ..round }))
+                    // A node that comes up later does the work of later rounds.
+                    let starts = client.starts.filter(|_| round.is_scheduled && rounds.is_empty());
+                    let periods =
+                        starts.and_then(|at| at.micros().checked_div(round.every.micros()));
+                    let periods_before = u32::try_from(periods.unwrap_or(0)).unwrap_or(u32::MAX);
+                    OpKind::AwaitRound(*rounds.push_mut(TimedRound {
+                        tick,
+                        periods_before,
+                        ..round
+                    }))
                 }
             };
             program.push(Op { kind, n: op.n, source: op.source });

@@ -83,6 +83,7 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
             end,
             every,
             is_scheduled: false,
+            periods_before: 0,
             tick: None,
         })
     };

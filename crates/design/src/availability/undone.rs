@@ -1,4 +1,4 @@
-//! Counts the rounds that a scheduled job gets done when nothing goes wrong.
+//! Finds the work that is not done even when nothing goes wrong.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +7,15 @@ use leaseline_engine::model::client::OpKind;
 use leaseline_engine::sim::protocol::Note;
 use leaseline_engine::trace::{RoundId, describe};
 use leaseline_engine::{Run, Scenario};
+
+/// Names a client whose work is not done without faults, because another never releases the lock.
+pub(crate) fn forgotten_release(scenario: &Scenario) -> Option<String> {
+    let Run { plan, report, .. } =
+        Scenario { until: None, ..without_faults(scenario) }.run().ok()?;
+    let writes = report.missing_writes.iter().find(|it| it.awaits_forgotten_release())?;
+    let reason = writes.stop?.reason(&plan.run_info, writes.client);
+    report.is_unfinished().then(|| format!("In a run without faults, {reason}."))
+}
 
 /// Says how many rounds finish in the run without faults, if that run misses one.
 pub(crate) fn missed_rounds(scenario: &Scenario) -> Option<String> {
@@ -25,7 +34,10 @@ pub(crate) fn missed_rounds(scenario: &Scenario) -> Option<String> {
         format!("In a run without faults, {finished} of {} {noun} finished.", rounds.len());
     let job = scenario.longest_job();
     let has_one_period = scenario.clients.iter().all(|it| it.period() == scenario.period());
-    if let Some(period) = scenario.period().filter(|period| has_one_period && job >= *period) {
+    if scenario.service.is_job_queue() {
+        sentence += " The simulated queue holds only one job.";
+    } else if let Some(period) = scenario.period().filter(|period| has_one_period && job >= *period)
+    {
         let [job, period] = [job, period].map(describe::short_duration);
         sentence += &format!(" The job takes {job}, but is due every {period}.");
     }
