@@ -53,3 +53,14 @@ fn a_log_is_repaired_with_a_few_dozen_messages() {
     // A lacks 11 entries.
     assert!((11..40).contains(&entries.count()));
 }
+
+#[test]
+fn a_client_that_starts_over_waits_for_the_answer_but_sends_no_retry() {
+    assert_eq!(run("cure/stop-before-expiry").final_data("storage").unwrap(), ["$170"]);
+    for name in ["cure/slow-write", "cure/resend-after-stop"] {
+        let run = run(name);
+        let headline = run.report.headline.to_string();
+        assert_eq!(run.final_data("storage").unwrap(), ["$120"], "{name}");
+        assert!(run.report.is_unfinished() && headline.contains("A stopped waiting"), "{headline}");
+    }
+}

@@ -335,6 +335,13 @@ impl Client {
                 let is_wrapping_up = is_over && self.program.is_releasing(cx);
                 if is_wrapping_up || self.program.must_finish_step(cx) {
                     self.program.restart_after_step();
+                } else if signal != LossSignal::WriteRejected
+                    && self.program.round(cx).is_none()
+                    && let Some(write) = self.program.request().filter(|it| it.is_write_in_flight())
+                {
+                    // Only the answer can tell whether the job must be done again.
+                    write.forgo_retries();
+                    self.program.restart_after_step();
                 } else {
                     self.cancel_step(cx);
                     self.program.restart(cx);

@@ -68,6 +68,17 @@ impl Request {
         self.name.response() == response && !self.is_backing_off
     }
 
+    /// Returns whether this is a write whose latest attempt may still be answered.
+    pub(super) fn is_write_in_flight(&self) -> bool {
+        self.name.kind == RequestKind::Write && !self.is_backing_off
+    }
+
+    /// Makes the current attempt the last.
+    pub(super) fn forgo_retries(&mut self) {
+        self.retries_left = 0;
+        self.reconnects_left = 0;
+    }
+
     /// Allows a retry even if the client's limit is zero.
     pub(super) fn ensure_retry(&mut self) {
         self.retries_left = self.retries_left.max(1);
