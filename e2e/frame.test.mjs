@@ -28,6 +28,22 @@ async function mountFrame(page, query, attributes = {}, hash = "") {
 
 const settle = (frame) => frame.evaluate(() => window.leaseline.idle());
 
+// The label and the wiring of the switch exist only in the page.
+test("the switch of an embedded billing job or Raft read cures it, and brings the harm back", async (t) => {
+  const page = await openHost(t);
+  for (const [scenario, name] of [
+    ["billing-cron", "Idempotency keys"],
+    ["leader-paused", "ReadIndex"],
+  ]) {
+    const frame = await mountFrame(page, `?ui=min&scenario=${scenario}`);
+    for (const expected of ["harmless", "harmful"]) {
+      await frame.getByRole("switch", { name }).click();
+      await settle(frame);
+      assert.equal(await verdict(frame), expected, scenario);
+    }
+  }
+});
+
 test("a frame of any size shows the drawing and the verdict, and does not scroll", async (t) => {
   const page = await openHost(t);
   for (const [scenario, width, height] of [

@@ -344,7 +344,7 @@ test("an invalid value is explained in place and loses nothing", async (t) => {
 });
 
 test("the fencing switch says why it cannot be turned on, and offers something that works", async (t) => {
-  const page = await open(t, { query: "?scenario=billing-twice" });
+  const page = await open(t, { query: "?scenario=kubernetes-split-brain" });
   await press(page, "fencing");
   assert.equal(await page.getByTestId("fencing").getAttribute("aria-checked"), "false");
   assert.match(await page.getByTestId("no-fencing").innerText(), /token/);

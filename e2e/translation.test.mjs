@@ -57,9 +57,10 @@ test("a translated playground stays current, even during a drag or typing", (t) 
       drag(page, page.getByTestId("pause-A-1-end"), { x: -300, y: 0 }, interfere),
     (page) => press(page, "fencing"),
     (page) => choose(page, "on_loss", "restart"),
+    (page) => press(page, "renewal"),
     async (page, interfere) => {
       await page.getByTestId("client-renews").focus();
-      for (const key of ["2", ".", "5", "Enter"]) {
+      for (const key of ["ControlOrMeta+a", "2", ".", "5", "Enter"]) {
         await page.keyboard.press(key);
         await interfere();
       }

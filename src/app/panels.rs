@@ -1,7 +1,7 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::document::source::SourceText;
-use crate::app::edit::fencing::Refusal;
+use crate::app::edit::cure::Refusal;
 use crate::app::edit::tab::Tab;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::explanation::event::{EventKind, Row};
@@ -24,7 +24,7 @@ pub(crate) struct Panels {
     /// The number of clicks on a resource's first value. Each one gives its field the focus.
     pub initial_value_clicks: usize,
     /// The reason that the fencing switch stayed off.
-    pub fencing_refusal: Option<Refusal>,
+    pub cure_refusal: Option<Refusal>,
     /// The answers of "Check my design" as they were typed.
     pub(super) typed_form: Option<TypedForm>,
     /// The contents of the text editor while it is open.
@@ -73,7 +73,7 @@ impl Panels {
     pub(super) fn clear_errors(&mut self) {
         self.notice = None;
         self.field_error = None;
-        self.fencing_refusal = None;
+        self.cure_refusal = None;
     }
 }
 

@@ -28,7 +28,7 @@ keyword_enums! {
         /// The whole page.
         #[default]
         Full = "full",
-        /// The timeline, verdict, fencing switch and play button, for embedding.
+        /// The timeline, verdict, cure's switch and play button, for embedding.
         Minimal = "min",
         /// The timeline alone.
         Bare = "none",
@@ -65,7 +65,7 @@ pub struct Settings {
 pub(crate) struct FigureControls {
     /// Whether the figure has the switch between the views.
     pub view: bool,
-    /// Whether it has the Fencing switch.
+    /// Whether it has the switch for the design's cure, whichever that is.
     pub fencing: bool,
     /// The JSON Pointers of the values that have a handle.
     pub handles: Vec<String>,

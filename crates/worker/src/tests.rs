@@ -80,6 +80,7 @@ fn pausing_stops_the_search_but_not_a_sweep() {
     assert!(!page.worker.is_busy());
 
     let sweep = Sweep {
+        uncured_reads: None,
         scenario: Scenario::clone(&scenario),
         parameter: Parameter::Start { client: 1 },
         span: [Instant::ZERO; 2],

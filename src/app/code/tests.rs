@@ -111,7 +111,7 @@ fn peers_keep_their_amounts_and_times() {
 fn a_rejected_deposit_can_be_redone() {
     let retry = ClientEdit::Change(vec![4], StepEdit::OnRejection(WriteElse::Again));
     for edits in [
-        [Edit::Fencing(true), for_both(lease("on_loss", "restart"))],
+        [Edit::Cure(true), for_both(lease("on_loss", "restart"))],
         [Edit::Check { resource: 0, check: Check::Version }, for_both(retry)],
     ] {
         let app = bank(edits);
@@ -149,7 +149,7 @@ fn the_last_seat_is_sold_twice_unless_it_is_fenced() {
         "2 seats were sold, but there was only 1."
     );
 
-    let fenced = bank([seats.clone(), Edit::Fencing(true), for_both(lease("on_loss", "restart"))]);
+    let fenced = bank([seats.clone(), Edit::Cure(true), for_both(lease("on_loss", "restart"))]);
     assert_eq!(fenced.line_notes(0)[4].text(), "rejected, skipped: none left");
     assert!(fenced.scenario().guarantee().unwrap().is_covered());
     assert!(try_attack(&mut bank([seats, for_both(ClientEdit::Add(NewStep::Check))])));
@@ -196,8 +196,8 @@ fn headlines_after_each_single_edit() {
     let designs = [
         ("plain", bank([])),
         ("start over", bank([restart.clone()])),
-        ("fenced", bank([Edit::Fencing(true)])),
-        ("both", bank([Edit::Fencing(true), restart])),
+        ("fenced", bank([Edit::Cure(true)])),
+        ("both", bank([Edit::Cure(true), restart])),
     ];
     let mut lines = Vec::new();
     for edit in offered_edits() {

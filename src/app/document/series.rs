@@ -113,7 +113,7 @@ impl Series {
             }
 
             // A switch has only one other position.
-            Edit::Fencing(_)
+            Edit::Cure(_)
             | Edit::Keys(..)
             | Edit::Fault(_, FaultEdit::Clean(_))
             | Edit::Message(_, MessageEdit::Lost(_))

@@ -1,7 +1,7 @@
 //! Describes what else changes when the scenario gets another lock service.
 
 use crate::app::describe;
-use crate::app::edit::issues_tokens;
+use crate::app::edit::{cure, issues_tokens, without_switches};
 use crate::app::run::Run;
 use leaseline_engine::scenario::{Fault, Scenario};
 use leaseline_engine::sim::protocol::LeaseOverrides;
@@ -16,12 +16,15 @@ pub(super) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
 
     let mut sentences = Vec::new();
     sentences.extend(describe_token_change(after, &old, &new));
+    if after.is_fenced() {
+        sentences.extend(cure::side_effects(before, after));
+    }
 
     let faults = dropped_faults(before, after).join(", ");
     if !faults.is_empty() {
         sentences.push(format!("Removed faults that {name} does not support: {faults}."));
     }
-    let settings = dropped_settings(before, after).join(", ");
+    let settings = dropped_settings(&without_switches(before), after).join(", ");
     if !settings.is_empty() {
         sentences.push(format!("Reset settings that {name} does not support: {settings}."));
     }
@@ -165,16 +168,19 @@ mod tests {
 
     #[test]
     fn without_a_token_storage_has_nothing_to_check() {
-        let mut app = page("paused-holder");
-        app.apply(Command::Edit(Edit::System(find_system(|run| {
-            issues_tokens(run) == Some(false)
-        }))));
+        let mut app = page("two-deposits");
+        let needs_counter = |system: &&System| {
+            let run = run_with(app.scenario(), **system).unwrap();
+            issues_tokens(&run) == Some(false) && system.vocabulary.token.is_some()
+        };
+        let system = *System::ALL.iter().find(needs_counter).unwrap();
+        app.apply(Command::Edit(Edit::System(system)));
         let summary = app.document.side_effect().unwrap_or_default();
         assert!(
             summary.contains(" issues no tokens, so storage has nothing to check."),
             "{summary}"
         );
-        app.apply(Command::Edit(Edit::Fencing(true)));
+        app.apply(Command::Edit(Edit::Cure(true)));
         let side_effect = app.document.side_effect().expect("the lock needs a counter");
         assert!(side_effect.starts_with("The token is now "), "{side_effect}");
     }

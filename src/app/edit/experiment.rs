@@ -1,6 +1,7 @@
 //! The switches that change a client's program or rules.
 
 use leaseline_engine::model::resource::Check;
+use leaseline_engine::scenario::defaults::client_settings;
 use leaseline_engine::scenario::{Action, Client, Write, WriteElse, step_path};
 use leaseline_engine::sim::protocol::{
     CountedFrom, InFlight, LeaseSettings, LossDetection, MessageName, Note, OnLoss, OnRejection,
@@ -16,6 +17,9 @@ use crate::app::edit::tab::Tab;
 use crate::app::edit::{ClientEdit, NewStep, StepEdit, ValueEdit};
 use crate::app::run::ShownScenario;
 use leaseline_engine::run::compile;
+
+/// The settings that Stop before expiry owns, besides the margin.
+const STOP_KEYS: [&str; 4] = ["loss_detection", "grace_period", "stop_delay", "in_flight"];
 
 /// A change that can be switched on and off.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,31 +45,43 @@ impl Experiment {
         Some(Self::new(ClientSwitch::Schedule, is_on, vec![edit]))
     }
 
-    /// Cancels a client's work at its own deadline. Returns `None` if it has no lease that expires.
-    pub(crate) fn stop_before_expiry(shown: &ShownScenario, client: usize) -> Option<Self> {
-        let settings = &shown.plan().clients[client];
-        let lease = &settings.lease;
-        if !settings.behavior.acquires || lease.ttl.duration().is_none() {
+    /// Renews a client's lease every third of its TTL. Returns `None` if it has no lease that expires,
+    /// or if its library renews without being asked.
+    pub(crate) fn renewal(scenario: &Scenario, client: usize) -> Option<Self> {
+        let lease = expiring_lease(scenario, client)?;
+        if scenario.service.default_client(lease.ttl).renew_every.is_some() {
             return None;
         }
+        let is_on = lease.renew_every.is_some();
+        let edit = if is_on {
+            ClientEdit::Lease("renew_every", ValueEdit::Remove)
+        } else {
+            // A field shows 3.3 s better than 3.333 s.
+            let millis = lease.ttl.duration()?.divided_by(3).micros() / 1000;
+            let rounded = if millis > 1000 { millis / 100 * 100 } else { millis.max(1) };
+            ClientEdit::set("renew_every", &Duration::from_millis(rounded).to_string())
+        };
+        Some(Self::new(ClientSwitch::Renewal, is_on, vec![edit]))
+    }
 
-        let mut edits = changes_to_stop_in_time(shown, client);
+    /// Cancels a client's work at its own deadline. Returns `None` if it has no lease that expires.
+    pub(crate) fn stop_before_expiry(scenario: &Scenario, client: usize) -> Option<Self> {
+        let lease = expiring_lease(scenario, client)?;
+        let mut edits = changes_to_stop_in_time(scenario, client);
         let is_on = edits.is_empty();
         if is_on {
-            let keys =
-                ["safety_margin", "loss_detection", "grace_period", "stop_delay", "in_flight"];
+            let keys = ["safety_margin"].into_iter().chain(STOP_KEYS);
             edits.extend(keys.map(|key| ClientEdit::Lease(key, ValueEdit::Remove)));
             // Some libraries stop in time by default.
-            let typical = shown.scenario.service.default_client(lease.ttl);
+            let typical = scenario.service.default_client(lease.ttl);
             if typical.loss.in_flight == InFlight::Cancel {
                 edits.push(ClientEdit::set("in_flight", "finish"));
             }
         } else if lease.deadline.counted_from == CountedFrom::Reply
             && lease.deadline.safety_margin == Duration::ZERO
+            && !lease.gives_up_before_expiry()
         {
-            // The lease has begun by the time its response arrives.
-            let round_trip = shown.scenario.network.default_one_way().times(2);
-            edits.push(ClientEdit::set("safety_margin", &round_trip.to_string()));
+            edits.push(ClientEdit::set("safety_margin", &first_margin(scenario).to_string()));
         }
         Some(Self::new(ClientSwitch::StopBeforeExpiry, is_on, edits))
     }
@@ -136,20 +152,61 @@ impl Experiment {
     }
 }
 
+/// Returns a client's settings, if it takes a lease that expires.
+fn expiring_lease(scenario: &Scenario, client: usize) -> Option<LeaseSettings> {
+    let client = &scenario.clients[client];
+    let lease = client_settings(scenario, client);
+    (takes_lock(client) && lease.ttl.duration().is_some()).then_some(lease)
+}
+
+/// Returns one round trip, because a lease has begun by the time its response arrives.
+fn first_margin(scenario: &Scenario) -> Duration {
+    scenario.network.default_one_way().times(2)
+}
+
 /// Returns the changes without which a client would work on past its lease's expiry.
-fn changes_to_stop_in_time(shown: &ShownScenario, client: usize) -> Vec<ClientEdit> {
-    let lease = &shown.plan().clients[client].lease;
-    let reaction = shown.scenario.clients[client].stopping_reaction();
+fn changes_to_stop_in_time(scenario: &Scenario, client: usize) -> Vec<ClientEdit> {
+    let client = &scenario.clients[client];
+    let lease = client_settings(scenario, client);
     let mut edits = Vec::new();
     let mut set_if = |is_needed: bool, key, value| {
         edits.extend(is_needed.then(|| ClientEdit::set(key, value)));
     };
-    set_if(!lease.has_deadline_timer(), "loss_detection", "deadline");
-    set_if(lease.deadline.grace_period != Some(Duration::ZERO), "grace_period", "0s");
-    set_if(lease.loss.on_loss == OnLoss::Ignore, "on_loss", reaction.keyword());
-    set_if(lease.loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
-    set_if(lease.loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
+    if !lease.gives_up_before_expiry() {
+        set_if(!lease.has_deadline_timer(), "loss_detection", "deadline");
+        set_if(lease.deadline.grace_period != Some(Duration::ZERO), "grace_period", "0s");
+    }
+    let loss = lease.loss;
+    set_if(loss.on_loss == OnLoss::Ignore, "on_loss", client.stopping_reaction().keyword());
+    set_if(loss.on_loss != OnLoss::Restart && loss.stop_delay > Duration::ZERO, "stop_delay", "0s");
+    set_if(loss.in_flight != InFlight::Cancel, "in_flight", "cancel");
     edits
+}
+
+/// Removes the settings of Stop before expiry, except for a margin that the user chose. Returns
+/// whether the switch was on because of them.
+pub(super) fn take_stop_before_expiry(scenario: &mut Scenario, client: usize) -> bool {
+    let is_on = Experiment::stop_before_expiry(scenario, client).is_some_and(|it| it.is_on);
+    let margin = first_margin(scenario);
+    let lease = &mut scenario.clients[client].lease;
+    let is_chosen = is_on && STOP_KEYS.iter().any(|key| lease.get(key).is_some());
+    if is_chosen {
+        STOP_KEYS.iter().for_each(|key| lease.clear(key));
+        lease.safety_margin.take_if(|own| *own == margin);
+    }
+    is_chosen
+}
+
+/// Turns Stop before expiry back on, if the client still has that switch.
+pub(super) fn restore_stop_before_expiry(scenario: &mut Scenario, client: usize) {
+    let Some(switch) = Experiment::stop_before_expiry(scenario, client) else { return };
+    let mut stopping = scenario.clone();
+    if switch.is_on {
+        // This library stops by default, but the choice must outlast the next change of service.
+        scenario.clients[client].lease.in_flight = Some(InFlight::Cancel);
+    } else if switch.toggle.apply(&mut stopping, client, &[]).is_ok() {
+        *scenario = stopping;
+    }
 }
 
 /// Returns the edit that makes the offset or the jumps of a client's clock matter. Returns `None` if
@@ -167,7 +224,7 @@ pub(crate) fn make_clock_matter(shown: &ShownScenario, client: usize) -> Option<
     }
 
     let clock = &scenario.clients[client].clock;
-    let mut edits = changes_to_stop_in_time(shown, client);
+    let mut edits = changes_to_stop_in_time(scenario, client);
     if clock.offset.unwrap_or_default().micros() != 0 {
         edits.push(ClientEdit::set("counted_from", "timestamp"));
     }

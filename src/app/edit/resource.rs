@@ -3,7 +3,7 @@
 use leaseline_engine::scenario::{Action, Check, Condition, ResourceKind, Scenario};
 use leaseline_engine::sim::setting::keyword_enums;
 
-use crate::app::edit::fencing::set_keys;
+use crate::app::edit::cure::set_keys;
 use crate::app::edit::operation::{for_each_write, neutral_value};
 use crate::app::edit::program::{self, outline};
 use crate::app::edit::{EditError, not_found};

@@ -3,6 +3,7 @@
 //! Lock services differ in their settings, faults and limits. Whatever the new one does not support
 //! is dropped, so that the scenario stays valid.
 
+use crate::app::edit::{cure, experiment};
 use crate::app::run::Run;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::model::service::System;
@@ -13,9 +14,39 @@ use leaseline_engine::scenario::{
 use leaseline_engine::sim::protocol::{LeaseOverrides, Ttl};
 use leaseline_engine::sim::setting::{SettingKind, SettingValue};
 
-/// Switches to `system` and drops the settings and faults that it does not support. If `system`
-/// issues no tokens, fencing is turned off, because fenced resources would reject every write.
+/// Switches to `system`. Fencing and Stop before expiry need different settings with each lock
+/// service, so they go off first and come back on afterward, wherever they can.
 pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
+    let mut stopping = Vec::from_iter(0..scenario.clients.len());
+    stopping.retain(|client| experiment::take_stop_before_expiry(scenario, *client));
+    let fenced = cure::take_fences(scenario);
+
+    replace_system(scenario, system);
+
+    for client in stopping {
+        experiment::restore_stop_before_expiry(scenario, client);
+    }
+    if let Ok(cured) = cure::with_fences(scenario, &fenced) {
+        *scenario = cured;
+    }
+}
+
+/// Returns the scenario without the settings that [`set`] carries over by itself.
+pub(crate) fn without_switches(scenario: &Scenario) -> Scenario {
+    let mut plain = scenario.clone();
+    for client in 0..plain.clients.len() {
+        experiment::take_stop_before_expiry(&mut plain, client);
+    }
+    if !cure::take_fences(&mut plain).is_empty()
+        && let Some(token) = plain.service.system.vocabulary.token
+    {
+        plain.service.settings.retain(|(key, _)| token.settings.iter().all(|it| it.key != *key));
+    }
+    plain
+}
+
+/// Switches to `system` and drops the settings and faults that it does not support.
+fn replace_system(scenario: &mut Scenario, system: System) {
     let service = &mut scenario.service;
     // A preset belongs to one system. Only its TTL carries over.
     if service.preset.as_ref().is_some_and(|library| library.preset.system != system) {
@@ -42,9 +73,6 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
     drop_invalid_faults(scenario);
 
     let Ok(run) = Run::from_scenario(scenario) else { return };
-    if issues_tokens(&run) == Some(false) {
-        scenario.remove_fences();
-    }
     if run.warnings.iter().any(|warning| warning.path == "service.first_token") {
         scenario.service.first_token = None;
     }

@@ -171,7 +171,7 @@ fn the_course_ends_in_a_playground_where_fencing_works() {
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none());
     assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
-    app.apply(Command::Edit(Edit::Fencing(true)));
+    app.apply(Command::Edit(Edit::Cure(true)));
     assert!(app.shown().run().report.is_clean());
 }
 

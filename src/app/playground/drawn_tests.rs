@@ -81,7 +81,7 @@ impl Drawing {
     fn draw(&self, mut app: App) -> App {
         if app.scenario().group.is_none() {
             app.apply(Command::Edit(Edit::System(*self.system.get(System::ALL))));
-            app.apply(Command::Edit(Edit::Fencing(self.is_fenced)));
+            app.apply(Command::Edit(Edit::Cure(self.is_fenced)));
         }
         for _ in 0..self.added_clients {
             app.apply(Command::Edit(Edit::AddClient));

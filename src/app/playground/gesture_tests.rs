@@ -283,7 +283,7 @@ fn every_drag_from_between_a_grant_and_its_write_pauses_that_client_before_the_w
     let short_work = StepEdit::Duration(Duration::from_millis(200));
     let long_work = StepEdit::Duration(Duration::from_seconds(3));
     let check = for_both(ClientEdit::Add(NewStep::Check));
-    let fence = Edit::Fencing(true);
+    let fence = Edit::Cure(true);
     for work in [short_work, long_work] {
         let edit = ClientEdit::Change(vec![3], work);
         let work = [0, 1].map(|client| Edit::Client { client, peers: vec![], edit: edit.clone() });
@@ -338,7 +338,7 @@ fn a_pause_from_the_foot_of_a_write_stays_before_it_until_its_start_is_dragged_a
         assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
         app.apply(Command::Edit(check.clone()));
         assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
-        app.apply(Command::Edit(Edit::Fencing(true)));
+        app.apply(Command::Edit(Edit::Cure(true)));
         let mut writes = app.shown().run().report.history.writes.iter();
         assert_eq!(writes.find(|it| it.client == A).unwrap().outcome, Outcome::Rejected);
 
@@ -553,7 +553,7 @@ fn a_click_on_the_strip_shows_a_run_with_that_outcome() {
     ];
     for parameter in parameters {
         let mut app = early_pause();
-        app.apply(Command::Edit(Edit::Fencing(true)));
+        app.apply(Command::Edit(Edit::Cure(true)));
         app.apply(Command::Follow(parameter));
         let sweep = app.sweep_source().unwrap().sweep().unwrap();
         let rows = Rc::new(sweep.clone().run());

@@ -9,6 +9,7 @@ mod gesture_tests;
 pub(crate) mod group;
 pub(crate) mod intent;
 pub(crate) mod placement;
+pub(crate) mod shortfall;
 pub(crate) mod snapping;
 pub(crate) mod strip;
 pub(crate) mod subject;

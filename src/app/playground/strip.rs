@@ -16,6 +16,7 @@ use leaseline_engine::model::service::FaultEffect;
 use leaseline_engine::run::Extent;
 use leaseline_engine::scenario::Scenario;
 use leaseline_engine::sim::id::{ProcessId, StepId};
+use leaseline_engine::sim::protocol::ReadMode;
 use leaseline_engine::sim::time::{Duration, Instant};
 
 use crate::app::document::OpenDocument;
@@ -32,6 +33,7 @@ pub(crate) struct SweepSource {
     insertion: Option<Insertion>,
     /// Whether the end of the run stays where it is, as in a lesson.
     has_fixed_end: bool,
+    uncured_reads: Option<ReadMode>,
 }
 
 impl SweepSource {
@@ -52,7 +54,13 @@ impl SweepSource {
             }
             _ => None,
         };
-        Self { committed, followed, insertion, has_fixed_end }
+        Self {
+            committed,
+            followed,
+            insertion,
+            has_fixed_end,
+            uncured_reads: document.reads_before_cure(),
+        }
     }
 
     /// Returns the sweep of the followed handle, or else of the run's main one.
@@ -70,7 +78,12 @@ impl SweepSource {
         // A drag is measured against the committed scenario, and keeps its axis.
         let extent = Extent::of(&committed.scenario, committed.run());
         let extent = (!self.has_fixed_end).then_some(extent);
-        Some(Sweep { extent, axis_end: committed.axis_end(), ..sweep })
+        Some(Sweep {
+            extent,
+            uncured_reads: self.uncured_reads,
+            axis_end: committed.axis_end(),
+            ..sweep
+        })
     }
 }
 

@@ -7,7 +7,7 @@ use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::figure::{EXTENSION, FigureFile};
 use leaseline_draw::pictures::stable_hash;
 use leaseline_draw::view::{last_event, picture_range};
-use leaseline_engine::scenario::{Document, Errors, FigureOptions, ViewMode, print};
+use leaseline_engine::scenario::{Cure, Document, Errors, FigureOptions, ViewMode, print};
 use leaseline_engine::{Run, Scenario};
 
 impl Version {
@@ -59,11 +59,16 @@ impl Version {
 
         let mut parts = vec![self.file_name()];
         if self.edited || self.source.name.is_none() {
-            let fencing = if self.scenario.is_fenced() { "fenced" } else { "unfenced" };
+            let position = match (self.scenario.cure(), self.scenario.active_cure()) {
+                (Cure::Fencing, Some(_)) => "fenced".to_owned(),
+                (Cure::Fencing, None) => "unfenced".to_owned(),
+                (cure, Some(_)) => format!("with-{}", slug(cure.noun())),
+                (cure, None) => format!("without-{}", slug(cure.noun())),
+            };
             let hash = stable_hash(&print(&self.scenario).to_string());
             // The top 24 bits make six hexadecimal digits.
             let short_hash = format!("{:06x}", hash >> 8);
-            parts.extend([fencing.to_owned(), short_hash]);
+            parts.extend([position, short_hash]);
         } else {
             parts.extend(self.variant.as_deref().map(slug));
         }

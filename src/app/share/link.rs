@@ -81,7 +81,7 @@ mod tests {
 
     fn edited() -> App {
         let mut app = page("paused-holder");
-        app.apply(Command::Edit(Edit::Fencing(false)));
+        app.apply(Command::Edit(Edit::Cure(false)));
         app.apply(Command::Edit(Edit::Ttl(Ttl::Never)));
         app
     }
@@ -130,7 +130,7 @@ mod tests {
         let link = edited().document.version().link().unwrap();
         let mut app = open(&link);
         let original = app.scenario().clone();
-        app.apply(Command::Edit(Edit::Fencing(true)));
+        app.apply(Command::Edit(Edit::Cure(true)));
         assert_ne!(app.scenario(), &original);
         app.apply(Command::Reset);
         assert_eq!(app.scenario(), &original);

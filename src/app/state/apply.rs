@@ -9,7 +9,7 @@ use crate::app::document::history::MAX_UNDO;
 use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::selection::Selection;
-use crate::app::edit::{Edit, EditError, fencing};
+use crate::app::edit::{Edit, EditError, cure};
 use crate::app::panels::{Card, ColumnTab, PanelState};
 use crate::app::place::Place;
 use crate::app::playback::Playback;
@@ -105,7 +105,7 @@ impl App {
             Command::SetWindow(window) => viewport.set_window(window),
             Command::Zoom(factor) => viewport.zoom(factor),
             Command::Pan(fraction) => viewport.pan(fraction),
-            Command::CollapseGaps(on) => viewport.collapses_gaps = on,
+            Command::CollapseGaps(on) => viewport.collapses_gaps = Some(on),
             Command::Fold(folding) => viewport.folding = folding,
 
             Command::OpenText => self.open_text(),
@@ -174,11 +174,11 @@ impl App {
         if *gesture == Gesture::Other {
             self.cancel();
         }
-        if *edit == Edit::Fencing(true)
-            && let Err(refusal) = fencing::turned_on(self.scenario())
+        if *edit == Edit::Cure(true)
+            && let Err(refusal) = cure::turned_on(self.scenario())
         {
             // This is not a plain error, because it can offer an alternative.
-            self.panels.fencing_refusal = Some(refusal);
+            self.panels.cure_refusal = Some(refusal);
         } else {
             self.panels.reject(edit, error);
         }
@@ -431,6 +431,16 @@ impl App {
     fn sync_viewport(&mut self) {
         self.viewport.fit(self.document.shown());
         self.viewport.track_verdict(self.document.shown().run());
+    }
+
+    /// Returns whether the drawing skips idle time. The playground does so by itself for a cron job
+    /// whose rounds would be only a few pixels wide.
+    pub(crate) fn collapses_gaps(&self) -> bool {
+        self.viewport.collapses_gaps.unwrap_or_else(|| {
+            let scenario = &self.document.version().scenario;
+            let is_mostly_idle = |period| period > scenario.longest_job().times(50);
+            !self.settings.is_embedded() && scenario.period().is_some_and(is_mostly_idle)
+        })
     }
 
     /// Discards the view state that belonged to the previous scenario.

@@ -15,16 +15,16 @@ use leaseline_engine::sim::protocol::{MessageName, Outcome, RequestKind};
 use leaseline_engine::sim::time::Duration;
 use serde_json::json;
 
-const WRITE: MessageName = MessageName::new(ProcessId(0), RequestKind::Write, 1);
-const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
+pub(super) const WRITE: MessageName = MessageName::new(ProcessId(0), RequestKind::Write, 1);
+pub(super) const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
 
 /// Edits A's program with "Same for B" ticked.
-fn edit_program(app: &mut App, edit: ClientEdit) {
+pub(super) fn edit_program(app: &mut App, edit: ClientEdit) {
     let peers = peers(app.scenario(), 0);
     app.apply(Command::Edit(Edit::Client { client: 0, peers, edit }));
 }
 
-fn balance(app: &App) -> i64 {
+pub(super) fn balance(app: &App) -> i64 {
     let run = app.shown().run();
     let storage = run.plan.run_info.resources().next().unwrap();
     run.report.history.balances(storage).last().unwrap().actual
@@ -54,7 +54,7 @@ fn starting_over_lands_a_rejected_deposit_under_every_lock_and_check() {
     for lock in locks {
         let checks =
             [Check::Version, Check::LockKey].map(|check| Edit::Check { resource: 0, check });
-        for guard in checks.into_iter().chain([Edit::Fencing(true)]) {
+        for guard in checks.into_iter().chain([Edit::Cure(true)]) {
             let mut app = page("two-deposits");
             app.apply(Command::Edit(lock.clone()));
             let outlasting =
@@ -98,7 +98,7 @@ fn only_fencing_saves_the_deposit_of_the_default_run() {
             assert_eq!(balance(&app), 150, "{keyword}, {checks_first}");
 
             let axis_end = app.shown().axis_end();
-            app.apply(Command::Edit(Edit::Fencing(true)));
+            app.apply(Command::Edit(Edit::Cure(true)));
             assert_eq!(balance(&app), 170, "{keyword}, {checks_first}");
             assert_eq!(app.shown().axis_end(), axis_end, "{keyword}, {checks_first}");
         }
@@ -108,7 +108,7 @@ fn only_fencing_saves_the_deposit_of_the_default_run() {
 #[test]
 fn the_shortcut_from_the_course_is_the_default_run_with_fencing_on() {
     let mut switched = page("two-deposits");
-    switched.apply(Command::Edit(Edit::Fencing(true)));
+    switched.apply(Command::Edit(Edit::Cure(true)));
     let mut app = page("paused-holder");
     app.apply(Command::ShowFix);
     assert_eq!(app.scenario(), switched.scenario());
@@ -134,7 +134,7 @@ fn every_client_of_a_new_scenario_starts_over() {
 fn a_client_starts_over_only_if_it_hears_of_the_rejection() {
     for (seconds, is_heard) in [(4, true), (6, false)] {
         let mut app = page("two-deposits");
-        app.apply(Command::Edit(Edit::Fencing(true)));
+        app.apply(Command::Edit(Edit::Cure(true)));
         let delay = MessageEdit::Delay(Duration::from_seconds(seconds));
         app.apply(Command::Edit(Edit::Message(WRITE, delay)));
 

@@ -142,12 +142,12 @@ impl Session {
                     self.edit(Edit::Contents(0, choice));
                 }
             }
-            Control::Fencing => self.edit(Edit::Fencing(!app.scenario().is_fenced())),
+            Control::Cure => self.edit(Edit::Cure(app.scenario().active_cure().is_none())),
             Control::Switch(which) => {
                 let switches = [
                     Experiment::check_first(app.shown(), WRITE),
                     Experiment::start_over(app.shown(), WRITE),
-                    Experiment::stop_before_expiry(app.shown(), 0),
+                    Experiment::stop_before_expiry(app.scenario(), 0),
                 ];
                 if let Some(switch) = which.get(&switches) {
                     self.edit_program(switch.toggle.clone());
@@ -259,7 +259,7 @@ enum Control {
     System(Index),
     Ttl(u64),
     Contents(Index),
-    Fencing,
+    Cure,
     Switch(Index),
     Arrow(Part),
 }
@@ -287,7 +287,7 @@ fn actions() -> impl Strategy<Value = Action> {
         2 => any::<Index>().prop_map(Control::System),
         1 => (1..300_u64).prop_map(Control::Ttl),
         1 => any::<Index>().prop_map(Control::Contents),
-        1 => Just(Control::Fencing),
+        1 => Just(Control::Cure),
         2 => any::<Index>().prop_map(Control::Switch),
         1 => prop::sample::select(&[Part::Start, Part::Body, Part::End]).prop_map(Control::Arrow),
     ];
@@ -384,8 +384,8 @@ fn looking_around_makes_no_entry_and_keeps_the_default_run() {
     session.apply(Command::GoTo(Place::Playground));
     assert_eq!(session.app.scenario(), page(DEFAULT_SCENARIO).scenario());
 
-    session.edit(Edit::Fencing(true));
-    session.edit(Edit::Fencing(false));
+    session.edit(Edit::Cure(true));
+    session.edit(Edit::Cure(false));
     session.apply(Command::New);
     assert_eq!(session.saved(), []);
 }
@@ -443,7 +443,7 @@ fn stop_before_expiry_stops_neither_late_nor_needlessly() {
     for system in System::ALL {
         let mut session = Session::alone(page(DEFAULT_SCENARIO));
         session.edit(Edit::System(*system));
-        let switch = Experiment::stop_before_expiry(session.app.shown(), 0);
+        let switch = Experiment::stop_before_expiry(session.app.scenario(), 0);
         let Some(switch) = switch.filter(|switch| !switch.is_on) else { continue };
         session.edit_program(switch.toggle);
         // B has waited for most of a TTL, but its job is short.
@@ -482,7 +482,7 @@ fn one_change_makes_a_clock_that_is_behind_outlast_the_lease() {
     session.edit_program(make_clock_matter(session.app.shown(), 0).unwrap());
 
     let shown = session.app.shown();
-    assert!(Experiment::stop_before_expiry(shown, 0).unwrap().is_on);
+    assert!(Experiment::stop_before_expiry(&shown.scenario, 0).unwrap().is_on);
     assert_eq!(make_clock_matter(shown, 0), None);
     // The lease is granted at 0.1 s.
     let belief = &shown.run().report.history.clients[0].beliefs[0];

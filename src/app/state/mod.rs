@@ -2,6 +2,8 @@
 
 mod apply;
 mod code;
+#[cfg(test)]
+mod cure_tests;
 mod draft;
 mod exercise;
 #[cfg(test)]

@@ -80,7 +80,7 @@ fn one_pause_makes_a_new_cron_job_charge_twice() {
 #[test]
 fn fencing_and_one_pause_turn_a_new_scenario_into_the_textbook_figure() {
     let mut app = new_scenario();
-    app.apply(Command::Edit(Edit::Fencing(true)));
+    app.apply(Command::Edit(Edit::Cure(true)));
     assert_eq!(
         writes(&app),
         ["Accepted: A, token 33 ≥ fence 33", "Accepted: B, token 34 ≥ fence 34"]

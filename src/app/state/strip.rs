@@ -61,7 +61,7 @@ mod tests {
         let pause_of = |process| Parameter::Pause { process, index: 0, edge: Edge::End };
         let mut app = page_of_file("pictures/strip-bystander.json");
         assert_eq!(sweep(&app).parameter, pause_of(1));
-        app.apply(Command::Edit(Edit::Fencing(false)));
+        app.apply(Command::Edit(Edit::Cure(false)));
         assert_eq!(sweep(&app).parameter, pause_of(1));
 
         for (process, is_bystander) in [(3, true), (1, false)] {

@@ -112,7 +112,7 @@ fn pause_seconds(scenario: &Scenario) -> u64 {
 #[test]
 fn an_attempt_is_judged_on_release() {
     let mut app = open(json!([harm_step()]));
-    app.apply(Command::Edit(Edit::Fencing(true)));
+    app.apply(Command::Edit(Edit::Cure(true)));
     assert!(!app.document.is_edited(), "only the controls can change");
     app.apply(Command::Drag(pause_for(13)));
     assert_eq!(lesson(&app).progress.status, TaskStatus::Unattempted);

@@ -333,7 +333,7 @@ fn edit() -> impl Strategy<Value = Edit> {
         Just(Edit::AddClient),
         (0usize..3).prop_map(Edit::RemoveClient),
         (1u64..60).prop_map(|ttl| Edit::Ttl(Ttl::After(Duration::from_seconds(ttl)))),
-        any::<bool>().prop_map(Edit::Fencing),
+        any::<bool>().prop_map(Edit::Cure),
     ]
 }
 

@@ -5,7 +5,7 @@
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::document::version::Version;
-use crate::app::edit::fencing;
+use crate::app::edit::cure;
 use crate::app::lesson::{COURSE_LENGTH, LessonCommand, OpenLesson};
 use crate::app::run::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
@@ -62,7 +62,7 @@ pub(super) fn topics(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html 
 
 /// Renders the outcome of every length of the pause, with fencing and without.
 fn strips(scenario: &Rc<Scenario>) -> Html {
-    let Ok(scenario) = fencing::turned_on(scenario) else { return Html::default() };
+    let Ok(scenario) = cure::turned_on(scenario) else { return Html::default() };
     let Ok(run) = scenario.run() else { return Html::default() };
     let strip = Strip::of_main_handle(&scenario, &run).standing_alone();
     let info = &run.plan.run_info;

@@ -28,12 +28,14 @@ use crate::ui::timeline::Stage;
 use crate::ui::widgets::{click, unsaved_warning};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_engine::WarningKind;
+use leaseline_engine::scenario::Cure;
 use popover::Popover;
 use yew::prelude::*;
 
 pub(super) use code::{use_code_focus, with_code_panel};
 pub(super) use intro::title_row;
-pub(super) use toolbar::fencing_control;
+pub(super) use toolbar::cure_control;
 
 /// Properties of a part of the playground that rerenders whenever `app` is another state.
 #[derive(Clone, PartialEq, Properties)]
@@ -98,7 +100,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 strip={context.explorer.strip.clone()}
                 highlighted={viewport.highlighted}
                 window={viewport.window()}
-                collapses_gaps={viewport.collapses_gaps}
+                collapses_gaps={app.collapses_gaps()}
                 folding={viewport.folding}
                 playing={viewport.playback.playing}
                 previewing={app.document.is_previewing()}
@@ -128,7 +130,12 @@ pub(super) fn has_own_error(app: &App) -> bool {
 
 /// Renders the scenario's warnings. They go below the timeline, which must not move.
 pub(super) fn warnings(app: &App) -> Html {
-    let warnings = &app.shown().run().warnings;
+    let mut warnings = Vec::from_iter(&app.shown().run().warnings);
+    // The settings of lease reads are only waiting for the switch to go off again.
+    if app.document.is_edited() && app.scenario().active_cure() == Some(Cure::ReadIndex) {
+        warnings
+            .retain(|it| it.kind != WarningKind::IgnoredSetting || !it.path.starts_with("group."));
+    }
     html! {
         if !warnings.is_empty() {
             // A file's author needs these notes, and their paths. After an edit, they can wait.

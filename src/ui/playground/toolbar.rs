@@ -1,4 +1,4 @@
-//! The bar above the timeline: the lock, the fencing switch, the tools and the view.
+//! The bar above the timeline: the lock, the cure, the tools and the view.
 
 use super::AppProps;
 use super::code::{group, service};
@@ -6,11 +6,11 @@ use super::tools::{add_client, tools};
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::edit::Edit;
-use crate::app::edit::fencing::Refusal;
+use crate::app::edit::cure::Refusal;
 use crate::app::edit::tab::Tab;
 use crate::app::panels::FieldError;
 use crate::app::state::App;
-use crate::ui::widgets::{click, close_button, fencing_switch, messages_switch};
+use crate::ui::widgets::{click, close_button, messages_switch, toggle};
 use yew::prelude::*;
 
 pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
@@ -34,7 +34,7 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
                     }
                 </span>
             }
-            { fencing_control(app, dispatch) }
+            { cure_control(app, dispatch) }
             <div class="tools">
                 if app.settings.edit { { tools(app, dispatch) }{ add_client(dispatch) } }
             </div>
@@ -55,12 +55,14 @@ pub(super) fn ttl_error(app: &App) -> Option<&FieldError> {
     app.panels.field_error.as_ref().filter(|error| error.path.last_key() == "ttl")
 }
 
-/// Renders the fencing switch, and the reason if it has just refused to turn on.
-pub(crate) fn fencing_control(app: &App, dispatch: &Callback<Command>) -> Html {
-    let refusal = app.panels.fencing_refusal.as_ref().map(|refusal| explanation(refusal, dispatch));
+/// Renders the switch for the design's cure, and the reason if it has just refused to turn on.
+pub(crate) fn cure_control(app: &App, dispatch: &Callback<Command>) -> Html {
+    let is_on = app.scenario().active_cure().is_some();
+    let onclick = click(dispatch, Command::Edit(Edit::Cure(!is_on)));
+    let refusal = app.panels.cure_refusal.as_ref().map(|refusal| explanation(refusal, dispatch));
     html! {
         <span class="fencing">
-            { fencing_switch(app.scenario().is_fenced(), dispatch) }
+            { toggle(app.scenario().cure().title(), "fencing", is_on, onclick) }
             { refusal.unwrap_or_default() }
         </span>
     }

@@ -117,7 +117,7 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
             }
         };
 
-    let collapses_gaps = app.viewport.collapses_gaps;
+    let collapses_gaps = app.collapses_gaps();
     let fold_repeats = Command::Fold(Folding::Repeats);
 
     html! {

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use leaseline_engine::run::Extent;
 use leaseline_engine::scenario::Scenario;
+use leaseline_engine::sim::protocol::ReadMode;
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::{Duration, Instant, TimeRange};
 
@@ -41,6 +42,8 @@ pub struct Sweep {
     pub step: Duration,
     /// The run against which each position's run is extended. `None` keeps the scenario's end.
     pub extent: Option<Extent>,
+    /// The read mode that ReadIndex has replaced, for the second row, if it is known.
+    pub uncured_reads: Option<ReadMode>,
 }
 
 /// Adjacent positions with the same outcome.
@@ -59,14 +62,14 @@ pub struct Stretch {
 pub struct Rows {
     /// The outcomes of the scenario as it is.
     pub actual: Vec<Stretch>,
-    /// Its outcomes without fencing. Empty unless fencing is on.
-    pub unfenced: Vec<Stretch>,
+    /// Its outcomes without the design's cure. Empty unless that is on.
+    pub uncured: Vec<Stretch>,
 }
 
 impl Rows {
     /// Returns whether the class of the outcome depends on the position, in either row.
     pub fn vary(&self) -> bool {
-        [&self.actual, &self.unfenced].into_iter().any(|row| {
+        [&self.actual, &self.uncured].into_iter().any(|row| {
             let mut classes = row.iter().filter_map(|it| Some(it.outcome.as_ref()?.class));
             classes.next().is_some_and(|first| classes.any(|class| class != first))
         })
@@ -77,7 +80,7 @@ impl Rows {
 #[derive(Debug)]
 pub struct Sweeper {
     actual: RowSweeper,
-    unfenced: Option<RowSweeper>,
+    uncured: Option<RowSweeper>,
 }
 
 /// One row of a sweep in progress. Positions are numbered from the first one, in steps.
@@ -133,23 +136,26 @@ impl Sweep {
 impl Sweeper {
     /// Starts a sweep.
     pub fn new(sweep: Sweep) -> Self {
-        let unfenced = sweep.scenario.is_fenced().then(|| {
-            let mut unfenced = sweep.clone();
-            unfenced.scenario.remove_fences();
-            RowSweeper::new(unfenced)
+        let uncured = sweep.scenario.active_cure().map(|_| {
+            let mut uncured = sweep.clone();
+            uncured.scenario.remove_cure();
+            if sweep.uncured_reads.is_some() {
+                uncured.scenario.set_read_mode(sweep.uncured_reads);
+            }
+            RowSweeper::new(uncured)
         });
-        Self { actual: RowSweeper::new(sweep), unfenced }
+        Self { actual: RowSweeper::new(sweep), uncured }
     }
 
     /// Simulates one more position. Returns `false` once the sweep has ended.
     pub fn step(&mut self) -> bool {
-        self.actual.step() || self.unfenced.as_mut().is_some_and(RowSweeper::step)
+        self.actual.step() || self.uncured.as_mut().is_some_and(RowSweeper::step)
     }
 
     /// Returns what is known so far.
     pub fn rows(&self) -> Rows {
-        let unfenced = self.unfenced.as_ref().map(RowSweeper::stretches);
-        Rows { actual: self.actual.stretches(), unfenced: unfenced.unwrap_or_default() }
+        let uncured = self.uncured.as_ref().map(RowSweeper::stretches);
+        Rows { actual: self.actual.stretches(), uncured: uncured.unwrap_or_default() }
     }
 }
 
@@ -257,6 +263,7 @@ mod tests {
         let variant = variant.map(|name| document.variant(name).unwrap().scenario);
         let scenario = variant.unwrap_or(document.scenario);
         Sweep {
+            uncured_reads: None,
             extent: Some(Extent::of(&scenario, &scenario.run().unwrap())),
             span: [millis(2900), millis(2900) + scenario.clients[0].pauses[0].duration],
             scenario,
@@ -282,8 +289,8 @@ mod tests {
     #[test]
     fn the_second_row_is_the_sweep_with_fencing_off() {
         let off = pause_end(None).run();
-        assert_eq!(off.unfenced, []);
-        assert_eq!(pause_end(Some("fenced")).run().unfenced, off.actual);
+        assert_eq!(off.uncured, []);
+        assert_eq!(pause_end(Some("fenced")).run().uncured, off.actual);
     }
 
     #[test]

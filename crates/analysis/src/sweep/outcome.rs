@@ -164,12 +164,12 @@ fn writes_label(run: &Run) -> Option<&'static str> {
     }
     let are_deposits = deposits.iter().all(Option::is_some);
     Some(match deposits.len() {
-        _ if !run.report.missing_writes.is_empty() => return None,
-        _ if history.first_skip().is_some() => return None,
-        0 | 1 => return None,
         _ if history.writes.iter().any(|it| it.outcome == Outcome::Deduplicated) => {
             "repeats are skipped"
         }
+        _ if !run.report.missing_writes.is_empty() => return None,
+        _ if history.first_skip().is_some() => return None,
+        0 | 1 => return None,
         2 if are_deposits => "both deposits land",
         2 => "both writes land",
         _ if are_deposits => "all deposits land",

@@ -108,7 +108,8 @@ impl FigureFile {
         }
 
         let strip = self.has_strip(run).then(|| Strip::of_main_handle(&self.scenario, run));
-        let options = self.scene_options(strip.as_ref());
+        let heading = self.heading();
+        let options = self.scene_options(&heading, strip.as_ref());
         let end = run.plan.until();
         let playhead = self.options.at.map(|at| at.min(end));
         let scene = width.lay_out_at(run, playhead.unwrap_or(end), self.layers(run), options);
@@ -127,7 +128,7 @@ impl FigureFile {
         Some(self.width().ok()?.placement(
             run,
             self.layers(run),
-            self.scene_options(strip.as_ref()),
+            self.scene_options(&self.heading(), strip.as_ref()),
         ))
     }
 
@@ -163,10 +164,22 @@ impl FigureFile {
         self.options.strip == Some(true) && !run.report.history.pauses.is_empty()
     }
 
-    fn scene_options<'a>(&'a self, strip: Option<&'a Strip>) -> SceneOptions<'a> {
+    /// Returns the title. A slide has no switch to show that its cure is on, so its heading says so.
+    fn heading(&self) -> String {
+        let title = self.title();
+        let is_slide = self.options.width.as_deref() == Some("slide");
+        // The title of a variant already ends in its name.
+        match self.scenario.active_cure().filter(|_| is_slide && !title.ends_with(')')) {
+            Some(cure) if title.is_empty() => format!("With {}", cure.noun()),
+            Some(cure) => format!("{title} (with {})", cure.noun()),
+            None => title.to_owned(),
+        }
+    }
+
+    fn scene_options<'a>(&self, heading: &'a str, strip: Option<&'a Strip>) -> SceneOptions<'a> {
         let has_heading = self.options.heading.unwrap_or(true);
         SceneOptions {
-            title: if has_heading { self.title() } else { "" },
+            title: if has_heading { heading } else { "" },
             shows_summary: has_heading,
             strip,
             ..SceneOptions::default()

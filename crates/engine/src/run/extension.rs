@@ -57,9 +57,11 @@ impl Extent {
             return Some(longer);
         }
 
-        // A client may also have nothing left but to notice its loss and quit.
+        // A client may also have nothing left but to notice its loss and quit. A Raft client would only
+        // time out, long after its group's story is over.
         let open_ended = Scenario { until: None, ..edited.clone() };
-        if after.active_count > self.active_count
+        if edited.group.is_none()
+            && after.active_count > self.active_count
             && open_ended.run().is_ok_and(|longer| active_count(&longer) < after.active_count)
         {
             return Some(open_ended);

@@ -222,6 +222,12 @@ impl LeaseSettings {
             && deadline.renew_deadline.is_none_or(|end| silence < end)
     }
 
+    /// Returns whether the client always treats silence as a loss before its TTL has passed.
+    pub fn gives_up_before_expiry(&self) -> bool {
+        self.deadline.on_doubt == OnDoubt::Loss
+            && self.longest_silence().is_some_and(|silence| Some(silence) < self.ttl.duration())
+    }
+
     /// Returns the time from the last response until the lease is in doubt, if it ever is.
     fn longest_silence(&self) -> Option<Duration> {
         let timeout = self.deadline.doubt_timeout?;
