@@ -23,8 +23,9 @@ pub(crate) use assumption::{MILLION, clock_speed, duplicates_request, stops_repl
 pub use jobs::{JobFlaw, JobGap};
 pub(crate) use reason::store_caveat;
 
+use leaseline_engine::model::client::{Op, OpKind};
 use leaseline_engine::run::{Plan, compile};
-use leaseline_engine::scenario::{Errors, Scenario};
+use leaseline_engine::scenario::{Clock, Errors, Scenario};
 use leaseline_engine::sim::id::{ProcessId, ResourceId, StepId};
 use leaseline_engine::sim::protocol::{MessageName, SafetyRule};
 use leaseline_engine::sim::time::{HORIZON, Instant};
@@ -177,6 +178,21 @@ pub enum Gap {
     ClockStops,
 }
 
+/// Returns the design with every scheduled job starting at round 1, unless they all do already.
+fn with_aligned_rounds(scenario: &Scenario, plan: &Plan) -> Option<Scenario> {
+    let starts_late = |op: &Op| matches!(op.kind, OpKind::AwaitRound(round) if round.index == 0 && round.number() > 1);
+    if !plan.clients.iter().flat_map(|client| &client.program).any(starts_late) {
+        return None;
+    }
+    let mut aligned = Scenario { faults: Vec::new(), ..scenario.clone() };
+    for client in &mut aligned.clients {
+        client.starts = None;
+        client.clock = Clock::default();
+        client.pauses.clear();
+    }
+    Some(aligned)
+}
+
 impl Guarantee {
     /// Analyzes the design without simulating it. Fails if the scenario is invalid.
     pub(crate) fn of(scenario: &Scenario) -> Result<Self, Errors> {
@@ -189,6 +205,15 @@ impl Guarantee {
 
     /// Analyzes `scenario`, from which `plan` must have been compiled.
     pub fn new(scenario: &Scenario, plan: &Plan) -> Self {
+        let own = Self::of_plan(scenario, plan);
+        // Start times are no part of a design, but they decide which rounds its clients have in
+        // common. So its keys must also work if every client begins with round 1.
+        let aligned = own.is_covered().then(|| with_aligned_rounds(scenario, plan)).flatten();
+        let aligned = aligned.and_then(|design| Self::of(&design).ok());
+        aligned.filter(|it| !it.is_covered() && it.broken.is_empty()).unwrap_or(own)
+    }
+
+    fn of_plan(scenario: &Scenario, plan: &Plan) -> Self {
         let analysis = Analysis::new(scenario, plan);
         let mut accesses = Vec::new();
         let mut assumed = Vec::new();

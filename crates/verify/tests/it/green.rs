@@ -80,6 +80,13 @@ fn jobs_with_different_periods_need_different_keys() {
 }
 
 #[test]
+fn keys_that_differ_between_nodes_protect_nothing_whenever_the_nodes_start() {
+    let mut design = scenario("key-per-node");
+    design.clients[1].starts = Some(Instant::ZERO + Duration::from_seconds(600));
+    assert!(!design.guarantee().unwrap().is_covered());
+}
+
+#[test]
 fn only_another_node_can_redo_a_round() {
     let rating = |name| explore_until_known(&scenario(name), Options::default(), 20_000).rating;
     assert_eq!(rating("fenced-cron-unknown"), Rating::Protected);
