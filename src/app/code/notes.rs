@@ -246,6 +246,8 @@ impl Reader<'_> {
     /// Adds the harm that the operation at `record` did, or else its `outcome`.
     fn add_result(&self, note: &mut LineNote, record: RecordId, outcome: String) {
         let harm = self.run.report.harm(record).map(|harm| harm.cost.clone());
+        let is_intrusion = self.run.report.is_intrusion(record);
+        let harm = harm.or_else(|| is_intrusion.then(|| "late and harmful".to_owned()));
         note.harm = note.harm.take().or(harm.clone());
         note.events.push(harm.unwrap_or(outcome));
     }

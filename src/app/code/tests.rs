@@ -323,6 +323,7 @@ fn assert_notes_agree(app: &App, index: usize) {
                 let step = unrolled.iter().find(|step| step.request == name).unwrap();
                 expected[line_at(&step.path)].insert(match write.outcome {
                     _ if run.report.harm(record.number).is_some() => "harm",
+                    _ if run.report.is_intrusion(record.number) => "harm",
                     Outcome::Accepted => "accepted",
                     Outcome::Rejected => "rejected",
                     Outcome::Deduplicated => "skipped",

@@ -81,6 +81,8 @@ impl LessonDrawing {
             lesson.is_solved() && marks_in(step.done.iter().flatten()).contains(&Mark::Beliefs);
         let messages = run.report.history.messages.iter().map(|message| message.name);
         let handles = lesson.controls().iter().filter(|control| !control.is_switch());
+        let can_add_check = lesson.answers().iter().any(|answer| answer.lane.is_some())
+            || switches(lesson).any(|switch| switch.is_toggle());
 
         Self {
             now: lesson.visible_until(),
@@ -101,6 +103,7 @@ impl LessonDrawing {
                 messages: lesson.view() == ViewMode::Detailed,
                 remarks: false,
                 unused_resources: true,
+                fence_room: lesson.shows_tokens() && can_add_check,
                 folds: Folding::Repeats,
             },
             marks,

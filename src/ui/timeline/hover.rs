@@ -9,6 +9,7 @@ use crate::app::playground::snapping::SnapPoint;
 use crate::app::playground::subject::Subject;
 use leaseline_draw::render::plain;
 use leaseline_draw::view::{Point, PointerTarget, Px, Scene};
+use leaseline_engine::sim::time::Instant;
 use yew::prelude::*;
 
 /// Renders the promise of a press at `at`. It is an overlay, so that moving it does not repaint the
@@ -67,6 +68,12 @@ pub(super) fn snap_hint(scene: &Scene, point: &SnapPoint) -> Option<Html> {
     let is_essential = true;
     let shapes = scene.hint(lane, scene.frame.x(point.at), point.hint, is_essential);
     Some(overlay(scene, "snap-hint", "ll ghost-layer", plain(&shapes)))
+}
+
+/// Invites the student to drag the playhead, which is `at` its first position.
+pub(super) fn playhead_hint(scene: &Scene, at: Instant) -> Html {
+    let style = position(scene, Point::new(scene.frame.x(at), scene.frame.axis));
+    html! { <p class="strip-tip" aria-hidden="true" {style}>{ "← Drag me →" }</p> }
 }
 
 /// Returns a style that sets `--x` and `--y` to a point of the drawing, in percent of its size.

@@ -305,6 +305,9 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let promise = intent.zip(hovered).map(|(it, at)| hover::promise(&scene, props, &it, at));
     let promise = promise.or_else(|| hover::snap_hint(&scene, stage.drag.borrow().snap_point()?));
     let lesson = props.lesson.as_ref().filter(|_| !props.is_in_playback());
+    let invites_scrub = lesson.is_some_and(|it| it.has_playhead && it.shows_drag_hints);
+    let promise = promise
+        .or_else(|| Some(hover::playhead_hint(&scene, props.playhead.filter(|_| invites_scrub)?)));
     let lesson_overlay =
         lesson.map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch));
     let lane_switch = controls.lane_overlay(&scene, &props.dispatch);

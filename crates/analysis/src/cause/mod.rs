@@ -20,9 +20,11 @@ use leaseline_engine::report::evidence::Proof;
 use leaseline_engine::report::{Cause, CauseKind, main_causes};
 use leaseline_engine::run::Run;
 use leaseline_engine::scenario::Scenario;
-use leaseline_engine::sim::id::RecordId;
+use leaseline_engine::sim::id::{ProcessId, RecordId};
+use leaseline_engine::sim::protocol::GrantEnd;
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::{Duration, Instant};
+use leaseline_engine::trace::history::Operation;
 use leaseline_engine::trace::{Role, RunInfo};
 use leaseline_engine::verdict::{FindingId, Severity, Verdict};
 
@@ -115,6 +117,14 @@ impl Suspect {
 
     fn has_started(&self) -> bool {
         self.occurrence.as_ref().is_none_or(|occurrence| occurrence.has_started)
+    }
+
+    /// Returns whether it is a pause, a crash or a shutdown of one of `clients`.
+    fn interrupts_one_of(&self, clients: &[ProcessId]) -> bool {
+        self.occurrence.as_ref().is_some_and(|occurrence| {
+            matches!(occurrence.kind, OccurrenceKind::Pause | OccurrenceKind::Termination)
+                && occurrence.process.is_some_and(|process| clients.contains(&process))
+        })
     }
 
     /// Returns whether it happens to a client or to the network, rather than to a clock, the lock
@@ -242,12 +252,41 @@ impl<'a> CauseSearch<'a> {
         })
     }
 
+    /// Returns the clients that made none of the late writes behind the harm, if those writes' leases
+    /// simply ran out. What happens to such a client can only shift the run.
+    fn bystanders(&self) -> Vec<ProcessId> {
+        let Run { plan, report, .. } = self.run;
+        let is_about_order =
+            |id| matches!(id, FindingId::LostUpdate | FindingId::StaleWriteAccepted);
+        if !self.finding.is_some_and(|finding| is_about_order(finding.id)) {
+            return Vec::new();
+        }
+        let is_culprit = |write: &&Operation| {
+            let harm = report.harm(write.record).filter(|harm| is_about_order(harm.finding));
+            write.late && (harm.is_some() || report.is_intrusion(write.record))
+        };
+        let culprits: Vec<_> = report.history.writes.iter().filter(is_culprit).collect();
+        let ran_out = |write: &&Operation| {
+            let end = write.grant.and_then(|grant| report.history.grant(grant)?.end_cause());
+            matches!(end, Some(GrantEnd::Expiry | GrantEnd::Takeover))
+        };
+        if culprits.is_empty() || !culprits.iter().all(ran_out) {
+            return Vec::new();
+        }
+        plan.run_info
+            .clients()
+            .filter(|client| culprits.iter().all(|it| it.client != *client))
+            .collect()
+    }
+
     /// Returns the faults that are causes, in chronological order.
     fn blame_faults(&mut self, scenario: &Scenario, faults: &[Suspect]) -> Vec<Cause> {
         let started = (0..faults.len())
             .filter(|index| faults[*index].has_started() && faults[*index].continues.is_none());
+        let bystanders = self.bystanders();
+        let involved = started.filter(|index| !faults[*index].interrupts_one_of(&bystanders));
         let indexes =
-            started.filter(|index| self.is_to_blame(scenario, faults, *index) == Some(true));
+            involved.filter(|index| self.is_to_blame(scenario, faults, *index) == Some(true));
         let blamed = indexes.map(|index| &faults[index]).collect();
         confirm(blamed, &Proof::Fault)
     }

@@ -9,7 +9,8 @@ use leaseline_engine::scenario::{Action, Scenario, Step};
 use leaseline_engine::sim::protocol::{BeliefEnd, Note, RequestKind};
 use leaseline_engine::sim::sort::SortCompact as _;
 use leaseline_engine::sim::time::{HORIZON, Instant};
-use leaseline_engine::trace::history::{History, Operation};
+use leaseline_engine::trace::RecordKind;
+use leaseline_engine::trace::history::Operation;
 use leaseline_engine::verdict::FindingId;
 
 /// A write that shows a flaw in its client's program.
@@ -40,7 +41,7 @@ impl CauseSearch<'_> {
             let writes = history.writes.iter();
             let mut own =
                 writes.filter(|it| it.client == client && it.resource == harmful.resource);
-            own.find_map(|write| Some(FlawedWrite { write, flaw: flaw(history, write)? }))
+            own.find_map(|write| Some(FlawedWrite { write, flaw: flaw(run, write)? }))
         };
         let mut suspects: Vec<_> = run.plan.run_info.clients().filter_map(first_flaw).collect();
         // If either of two repairs would do, the last one remains.
@@ -112,8 +113,14 @@ impl FlawedWrite<'_> {
 }
 
 /// Returns the way in which the lock failed to cover a write and its read, if it did.
-fn flaw(history: &History, write: &Operation) -> Option<Flaw> {
-    let Some(grant) = write.grant else { return Some(Flaw::NoLock) };
+fn flaw(run: &Run, write: &Operation) -> Option<Flaw> {
+    let history = &run.report.history;
+    // A client that was denied the lock still presents its grant from an earlier round.
+    let was_denied = match run.trace.get(write.record).kind {
+        RecordKind::Note { note: Note::Decided(decision), .. } => decision.lock_denied,
+        _ => false,
+    };
+    let Some(grant) = write.grant.filter(|_| !was_denied) else { return Some(Flaw::NoLock) };
     let release = Note::BeliefEnded { grant, reason: BeliefEnd::Released };
     let mut notes = history.clients[write.client.index()].notes.iter();
     if notes.any(|entry| entry.note == release && Some(entry.record) < write.sent_record) {

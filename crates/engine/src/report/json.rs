@@ -271,7 +271,7 @@ fn row<'a>(run_info: &'a RunInfo, row: &'a table::Row) -> Row<'a> {
         grounds: row.grounds.iter().map(|it| ground(run_info, *it)).collect(),
         because: plain(&row.cells(run_info).because),
         data: row.data.as_ref().map(data),
-        harm: row.finding.filter(|_| row.is_harmful()).map(|id| id.keyword()),
+        harm: row.harm().map(|id| id.keyword()),
         ..Row::default()
     };
     match &row.intent {

@@ -230,6 +230,11 @@ impl Report {
         self.harms.get(index)
     }
 
+    /// Returns whether `record` is a late write that landed between a newer holder's read and write.
+    pub fn is_intrusion(&self, record: RecordId) -> bool {
+        self.table.intrusions.binary_search(&record).is_ok()
+    }
+
     /// Returns whether the run was harmless and made progress.
     pub fn is_clean(&self) -> bool {
         self.verdict == Verdict::Harmless && self.progress

@@ -106,8 +106,8 @@ impl Summary {
             _ => finding.filter(is_bad).copied(),
         };
 
-        let other_harm =
-            summarizer.rows(|row| row.is_harmful() && row.finding != finding.map(|it| it.id));
+        let other_harm = summarizer
+            .rows(|row| row.own_harm().is_some() && row.finding != finding.map(|it| it.id));
         let late_writes = summarizer
             .rows(|row| verdict == Verdict::Harmful && row.status == ACCEPTED && row.is_late());
         let explained =

@@ -47,7 +47,8 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
 }
 
 /// Checks that a fault of a client or the network is a cause of harm exactly if the run is harmless
-/// without it, and harmful with it alone.
+/// without it, and harmful with it alone. The exception is a pause or a crash that only gives
+/// another client's late write its opening.
 ///
 /// # Errors
 ///
@@ -66,11 +67,25 @@ pub fn check_blame(scenario: &Scenario, run: &Run) -> Result<(), String> {
             && does_harm(rerun_without(scenario, &others)) == Some(true);
         let is_listed = run.report.causes.iter().any(|cause| joined.contains(&cause.path));
         let is_untested = run.report.has_untested_causes && !is_listed;
-        if is_listed != is_cause && !is_untested {
+        let is_excused = !is_listed && only_exposes_late_write(scenario, run, path);
+        if is_listed != is_cause && !is_untested && !is_excused {
             return Err(format!("{path} is a cause: {is_cause}, in {}", print(scenario)));
         }
     }
     Ok(())
+}
+
+/// Returns whether the fault at `path` stops one client, while a late write of another was accepted.
+fn only_exposes_late_write(scenario: &Scenario, run: &Run, path: &str) -> bool {
+    let item = print(scenario).pointer(&pointer(path)).cloned().unwrap_or_default();
+    let stopped = scenario.clients.iter().enumerate().position(|(index, client)| {
+        path.starts_with(&format!("clients[{index}].pauses"))
+            || ["crash", "shutdown"].iter().any(|it| item[it]["process"] == client.name.as_str())
+    });
+    let Some(stopped) = stopped else { return false };
+    run.report.history.writes.iter().any(|write| {
+        write.late && write.outcome == Outcome::Accepted && write.client.index() != stopped
+    })
 }
 
 /// Returns the path of each pause, fault, clock step and leader transfer.
@@ -191,7 +206,12 @@ fn status(run: &Run, write: WriteStep) -> WriteStatus {
         Some(match entry.decision()?.outcome {
             Outcome::Rejected => WriteStatus::Rejected,
             Outcome::Deduplicated => WriteStatus::Deduplicated,
-            Outcome::Accepted if run.report.harm(entry.record).is_some() => WriteStatus::Harmful,
+            Outcome::Accepted
+                if run.report.harm(entry.record).is_some()
+                    || run.report.is_intrusion(entry.record) =>
+            {
+                WriteStatus::Harmful
+            }
             Outcome::Accepted if is_late(entry.record) => WriteStatus::Late,
             Outcome::Accepted => WriteStatus::InTime,
         })
@@ -292,7 +312,7 @@ fn has_flaw(run: &Run, flaw: Flaw, write: Entry) -> Option<bool> {
     let decision = write.decision().filter(|decision| decision.is_write)?;
     let sent = run.trace.records.iter().find(|it| sent_name(it) == Some(decision.request))?;
     Some(match flaw {
-        Flaw::NoLock => decision.grant.is_none(),
+        Flaw::NoLock => decision.grant.is_none() || decision.lock_denied,
         Flaw::EarlyRelease => {
             let release = Note::BeliefEnded { grant: decision.grant?, reason: BeliefEnd::Released };
             notes(run).any(|it| it.note == release && it.record < sent.number)

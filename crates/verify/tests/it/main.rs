@@ -5,6 +5,7 @@ mod analysis;
 mod assessment;
 mod availability;
 mod balance;
+mod blame;
 mod cards;
 mod causes;
 mod chapter;

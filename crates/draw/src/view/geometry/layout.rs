@@ -46,6 +46,8 @@ pub struct Layers {
     pub remarks: bool,
     /// The resources that no program reads or writes.
     pub unused_resources: bool,
+    /// The empty room for a fence that the reader is about to add.
+    pub fence_room: bool,
     /// The repeated requests to fold.
     pub folds: Folding,
 }
@@ -82,6 +84,7 @@ impl Layers {
         beliefs: true,
         remarks: true,
         unused_resources: true,
+        fence_room: false,
         folds: Folding::Repeats,
     };
 

@@ -66,6 +66,8 @@ pub(crate) struct Metrics {
     pub is_full_density: bool,
     /// See [`Layout::steady`].
     pub steady: bool,
+    /// Whether a resource without a fence takes as much room as one with it.
+    pub keeps_fence_room: bool,
     /// Whether this is a playground on a laptop, with so few clients that their lanes may be tall.
     pub has_spare_height: bool,
     /// The number of lanes that would have a use for more height.
@@ -95,6 +97,7 @@ impl Metrics {
             room: content.room(),
             is_full_density: layout.density == Density::Full,
             steady: layout.steady,
+            keeps_fence_room: layout.steady || layout.layers.fence_room,
             has_spare_height,
             thin_lane_count: if has_spare_height || content.is_raft {
                 0

@@ -384,7 +384,8 @@ impl Sign {
     /// Returns the sign of an operation in the run that `report` describes.
     pub fn from_operation(report: &Report, op: &Operation) -> Self {
         let is_stale_read = op.stale && !op.is_write;
-        let does_harm = report.harm(op.record).is_some() || is_stale_read;
+        let does_harm =
+            report.harm(op.record).is_some() || report.is_intrusion(op.record) || is_stale_read;
         match op.outcome {
             Outcome::Accepted if does_harm => Self::Harmful,
             Outcome::Accepted if op.is_write && op.late => Self::Late,

@@ -346,7 +346,16 @@ pub(crate) fn lease_countdown_start(
     ttl: Option<Duration>,
 ) -> Option<Instant> {
     let grant = run.report.history.grants.iter().find(|grant| grant.client == client)?;
-    let last_renewal = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
+    // A shorter lease would expire during the holder's longest pause. Counting from any later renewal
+    // would make the knob jump as soon as the lease outlasts that pause.
+    let is_released = grant.end_cause() == Some(GrantEnd::Release);
+    let pauses = run.report.history.pauses_of(client).map(|pause| pause.range);
+    let while_held = pauses
+        .filter(|pause| is_released && grant.held.iter().any(|held| held.contains(pause.from)));
+    let limit =
+        while_held.max_by_key(|pause| pause.duration()).map_or(Instant::MAX, |pause| pause.to);
+    let renewal = grant.renewals.iter().rfind(|renewal| renewal.at < limit);
+    let last_renewal = renewal.map_or(grant.at, |renewal| renewal.at);
     Some(match grant.expires_at.zip(ttl) {
         Some((expiry, ttl)) if grant.end_cause() == Some(GrantEnd::Expiry) => expiry - ttl,
         _ => last_renewal,

@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use leaseline_analysis::sweep::{Edge, OutcomeClass, Parameter, Rows, RunOutcome, Stretch, Sweep};
+use leaseline_analysis::sweep::{Edge, Parameter, Rows, RunOutcome, Stretch, Sweep};
 use leaseline_engine::report::main_causes;
 use leaseline_engine::run::Extent;
 use leaseline_engine::scenario::Cure;
@@ -74,25 +74,6 @@ impl Strip {
     #[must_use]
     pub fn pending(self) -> Self {
         Self { is_pending: true, ..self }
-    }
-
-    /// Simplifies a strip that stands without its run. It has no pointer, and a late write that does
-    /// no harm counts as part of the harmless stretch before it.
-    #[must_use]
-    pub fn standing_alone(self) -> Self {
-        let class = |stretch: &Stretch| stretch.outcome.as_ref().map(|outcome| outcome.class);
-        let merge = |next: &mut Stretch, kept: &mut Stretch| {
-            let is_merged =
-                class(kept) == Some(OutcomeClass::Fine) && class(next) == Some(OutcomeClass::Late);
-            if is_merged {
-                kept.to = next.to;
-            }
-            is_merged
-        };
-        let mut rows = Rows::clone(&self.rows);
-        rows.actual.dedup_by(merge);
-        rows.uncured.dedup_by(merge);
-        Self { pointer: None, rows: Rc::new(rows), ..self }
     }
 
     /// Computes the strip for the [`main_handle`] of a scenario. It is empty if there is none.
@@ -280,6 +261,7 @@ mod tests {
     use leaseline_engine::Document;
 
     use super::*;
+    use leaseline_analysis::sweep::OutcomeClass;
 
     #[test]
     fn the_pointer_shows_the_run_even_if_no_swept_position_has_its_outcome() {

@@ -43,6 +43,7 @@ impl Table {
             |resource| ResourceState { balances: history.balances(resource), ..Default::default() };
         let mut states: Vec<_> = run_info.resources().map(initial_state).collect();
         let mut expiries = vec![None; history.grants.len()];
+        let mut spoiled_reads = BTreeMap::new();
         let mut delivered = BTreeSet::new();
 
         for record in &facts.trace.records {
@@ -87,6 +88,11 @@ impl Table {
             row.finding = findings.get(&operation.record).copied();
             if row.finding == Some(FindingId::LostUpdate) {
                 row.outdated_by = first_unseen_write(facts, operation);
+                let intruders = unseen_writes(facts, operation)
+                    .filter(|it| it.late && it.epoch() < operation.epoch());
+                for intruder in intruders {
+                    spoiled_reads.entry(intruder.record).or_insert(operation.client);
+                }
             }
             if operation.is_write && operation.outcome == Outcome::Accepted {
                 state.apply(facts, operation, row.finding);
@@ -94,6 +100,10 @@ impl Table {
             row.data = state.data(facts, operation);
             self.rows.push(row);
         }
+        for row in &mut self.rows {
+            row.spoils_read_of = spoiled_reads.get(&row.record).copied();
+        }
+        self.intrusions.extend(spoiled_reads.keys());
         self.erasures.extend(states.iter().flat_map(|state| state.ledger.erasures()));
     }
 
@@ -272,14 +282,24 @@ impl<'a> ResourceState<'a> {
 
 /// Returns the first write by another client after the version that `write` was computed from.
 fn first_unseen_write(facts: Facts<'_>, write: &Operation) -> Option<OtherWrite> {
-    let base = facts.decision(write.record)?.computed_from?;
-    let unseen = facts.history.accepted_writes(write.resource).skip(base as usize);
-    let mut earlier = unseen.take_while(|other| other.record < write.record);
-    let other = earlier.find(|other| other.client != write.client)?;
+    let other = unseen_writes(facts, write).next()?;
     // An addition without a read starts from the initial number.
     let mut reads = facts.history.reads.iter().take_while(|read| read.record < write.record);
     let has_read = reads.any(|read| read.client == write.client && read.resource == write.resource);
     has_read.then_some(OtherWrite { client: other.client, at: other.decided_at })
+}
+
+/// Returns the writes of other clients that landed after the read on which `write` is based.
+fn unseen_writes<'a>(
+    facts: Facts<'a>,
+    write: &'a Operation,
+) -> impl Iterator<Item = &'a Operation> {
+    let base = facts.decision(write.record).and_then(|decision| decision.computed_from);
+    let seen = base.map_or(usize::MAX, |version| version as usize);
+    let unseen = facts.history.accepted_writes(write.resource).skip(seen);
+    unseen
+        .take_while(|other| other.record < write.record)
+        .filter(|other| other.client != write.client)
 }
 
 fn kind(facts: Facts<'_>, resource: ProcessId) -> ResourceKind {

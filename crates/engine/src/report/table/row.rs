@@ -14,6 +14,8 @@ pub struct Table {
     pub rows: Vec<Row>,
     /// The updates that the final data lacks.
     pub(crate) erasures: Vec<Erasure>,
+    /// The records of the writes that have a [`Row::spoils_read_of`], in ascending order.
+    pub(crate) intrusions: Vec<RecordId>,
 }
 
 /// One delivery of a write, or writes that were not sent. A read has a row only if it was rejected
@@ -55,6 +57,9 @@ pub struct Row {
     pub finding: Option<FindingId>,
     /// For a write that lost an update: what had made the read behind it out of date.
     pub outdated_by: Option<OtherWrite>,
+    /// For a late write that landed between a newer holder's read and write, that holder. The finding
+    /// is on the holder's row, where the update is lost, but this write is to blame.
+    pub spoils_read_of: Option<ProcessId>,
 }
 
 /// The first write by another client that a read did not see.
@@ -329,6 +334,7 @@ impl Row {
             data: None,
             finding: None,
             outdated_by: None,
+            spoils_read_of: None,
         }
     }
 
@@ -355,8 +361,18 @@ impl Row {
         matches!(self.intent, Intent::Read(_))
     }
 
-    /// Returns whether the read or write did harm.
+    /// Returns the harm that a monitor found in this request.
+    pub fn own_harm(&self) -> Option<FindingId> {
+        self.finding.filter(|id| id.severity() == Severity::Harm)
+    }
+
+    /// Returns the harm that the request did, or led a newer holder to do.
+    pub fn harm(&self) -> Option<FindingId> {
+        self.own_harm().or(self.spoils_read_of.map(|_| FindingId::LostUpdate))
+    }
+
+    /// Returns whether the request is part of some harm.
     pub fn is_harmful(&self) -> bool {
-        self.finding.is_some_and(|id| id.severity() == Severity::Harm)
+        self.harm().is_some()
     }
 }

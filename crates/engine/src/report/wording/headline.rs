@@ -79,11 +79,16 @@ fn drafts(
         summary.outcome,
         Outcome::Hindered(_) | Outcome::Missing { step_down: Some(_), .. }
     );
-    // A wait must not read as the reason for a rejection, or for work that it did not prevent.
+    // A wait must not read as the reason for what became of a write, or for work that it did not prevent.
     let is_rejection =
         matches!(summary.outcome, Outcome::Rejected { .. } | Outcome::Rejections { .. });
-    let has_own_reason =
-        summary.count.is_some() || (is_rejection && !reasons(run_info, summary, &[]).is_empty());
+    let is_about_timing = matches!(
+        summary.outcome,
+        Outcome::LateWrites(_) | Outcome::Deduplicated(_) | Outcome::Reordered(_)
+    );
+    let has_own_reason = summary.count.is_some()
+        || is_about_timing
+        || (is_rejection && !reasons(run_info, summary, &[]).is_empty());
     let aside = hindrance.filter(|_| has_own_reason && !is_outcome);
     let mut causes = causes.to_vec();
     causes.retain(|cause| {
@@ -96,7 +101,10 @@ fn drafts(
     let Some(hindrance) =
         hindrance.filter(|it| aside.is_none() && (it.is_explained() || !is_outcome))
     else {
-        let aside = aside.and_then(|it| it.abridgments().pop());
+        // The time until the takeover is that same wait.
+        let is_told = matches!(summary.circumstance, Some(Circumstance::Takeover { .. }))
+            && summary.other_reasons.is_empty();
+        let aside = aside.filter(|_| !is_told).and_then(|it| it.abridgments().pop());
         let aside = aside.map(|it| format!("also, {}", it.clause(run_info)));
         for reason in reasons(run_info, summary, causes).into_iter().map(Some).chain([None]) {
             let clauses = [outcome.clone()].into_iter().chain(reason);

@@ -304,6 +304,13 @@ impl Row {
             }
             _ => None,
         });
+        let spoiled = self.spoils_read_of.filter(|_| self.own_harm().is_none());
+        clauses.extend(spoiled.map(|holder| {
+            format!(
+                "late and harmful: it landed between {}'s read and write",
+                run_info.name(holder)
+            )
+        }));
         clauses.join("; ")
     }
 }

@@ -227,7 +227,8 @@ impl History {
         self.writes.iter().filter(move |write| !landed.contains(&step(write)))
     }
 
-    pub(crate) fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {
+    /// Returns the writes that a resource applied, in order.
+    pub fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {
         let writes = self.writes.iter();
         writes.filter(move |write| write.resource == resource && write.outcome == Outcome::Accepted)
     }

@@ -28,6 +28,7 @@ use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
 use crate::view::lanes::lock::message::{self, ArrowClasses, fault_text, is_lost};
 use crate::view::lanes::resource::ResourceTrack;
+use crate::view::lanes::resource::is_victim;
 use crate::view::lanes::{motion, pause};
 use crate::view::scene::Lane;
 
@@ -378,7 +379,9 @@ impl Style {
     fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
         let appearance = Appearance::for_client(request.from);
         let (weight, tone) = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
-            Some(Sign::Harmful) => ("m op loud", Tone::BadStrong),
+            Some(Sign::Harmful) if !op.is_some_and(|op| is_victim(canvas, op)) => {
+                ("m op loud", Tone::BadStrong)
+            }
             Some(Sign::Rejected) => ("m op loud", Tone::Fence),
             _ if matches!(request.payload, Payload::Write(_)) => {
                 ("m op", Tone::Holder(appearance.hue))

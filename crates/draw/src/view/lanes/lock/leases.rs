@@ -379,6 +379,8 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span, crosses: 
     let appearance = Appearance::for_client(grant.client);
     let Some(expiry) = grant.expires_at else { return };
     let Some(start) = lease_countdown_start(run, grant.client, None) else { return };
+    // The countdown of an earlier renewal would have ended that much earlier.
+    let expiry = expiry - grant.renewals.last().map_or(start, |last| last.at).since(start);
     let end = grant.ended_at().unwrap_or(frame.until);
     let has_knob = options.sliders.iter().any(|it| it.target == Target::Ttl(grant.client));
     let ends_with_ttl = frame.distance(end.min(expiry), end.max(expiry)) < size::MIN_SLANT;
@@ -406,7 +408,7 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span, crosses: 
     let name = canvas.info.name(grant.client);
     let length = duration_adjective(expiry.since(start));
     let mut texts = texts!["{name}'s {length} limit", "{length} limit"];
-    if !grant.renewals.is_empty() {
+    if grant.renewals.last().is_some_and(|last| last.at == start) {
         texts.insert(0, format!("{name}'s {length} limit, from its last renewal"));
     }
     if end > expiry && grant.ended.is_some() && !ends_with_ttl {

@@ -235,7 +235,7 @@ fn interleaved_deposits(fence_on: &str, faults: &str) -> Run {
 #[test]
 fn lost_update_is_marked_with_its_cost() {
     let scene = wide_scene(&interleaved_deposits("writes", ""));
-    assert!(matches!(signs(&scene)[..], [.., (_, Sign::Late), (_, Sign::Harmful)]));
+    assert!(matches!(signs(&scene)[..], [.., (_, Sign::Harmful), (_, Sign::Harmful)]));
     assert!(has_text(&scene, "$50 lost"));
 }
 

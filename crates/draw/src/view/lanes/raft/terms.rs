@@ -162,7 +162,7 @@ fn draw_stale_append(
     append: &StaleAppend<'_>,
 ) {
     const SIGN_LABEL_RISE: Px = px(14);
-    /// The distance in pixels from the tail of the arrow to its label.
+    /// The distance in pixels from the head of the arrow to its label.
     const LABEL_DISTANCE: f64 = 18.0;
 
     let frame = canvas.frame;
@@ -171,11 +171,7 @@ fn draw_stale_append(
         return;
     }
     let old_term = group.change.old.term;
-    // The arrow starts in the follower's own lane. From further up, it would seem to pass through the
-    // partitions and fences of the followers in between.
-    let is_adjacent = follower.lane.start == leader.lane.end;
-    let top = if is_adjacent { leader.role_bar.end } else { follower.lane.start + size::GAP_XL };
-    let from = Point::new(frame.x(message.sent_at), top);
+    let from = Point::new(frame.x(message.sent_at), leader.role_bar.end);
     let mut to = Point::new(frame.x(arrived_at), follower.role_bar.start);
 
     // If there is a fence, the arrow ends at a sign on top of it.
@@ -201,17 +197,14 @@ fn draw_stale_append(
         to = at.toward(from, size::SIGN.get());
     }
 
-    let mut order = peer_arrow(canvas, from, to, leader);
+    let order = peer_arrow(canvas, from, to, leader);
     let appearance = leader.appearance();
-    if !is_adjacent {
-        order.shapes.push(Shape::Badge { at: from, appearance, class: appearance.solid() });
-    }
     canvas.add(Depth::BackLines, order.record(message.record));
 
     let name = canvas.info.name(leader.process);
-    let near_tail = from.toward(to, if is_adjacent { LABEL_DISTANCE } else { 0.0 });
+    let near_head = to.toward(from, LABEL_DISTANCE);
     let texts = texts!["{name}'s orders, term {old_term}", "{name}'s orders", "term {old_term}"];
-    label_beside(canvas, Priority::Event, &[near_tail], Tone::Holder(appearance.hue), texts);
+    label_beside(canvas, Priority::Event, &[near_head], Tone::Holder(appearance.hue), texts);
 }
 
 /// Draws the votes that gave the new leader its majority.

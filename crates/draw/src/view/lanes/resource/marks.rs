@@ -77,6 +77,7 @@ impl ResourceTrack {
         let Canvas { run, frame, .. } = *canvas;
         let PlacedSign { op, at, mark } = *sign;
         let (tone, priority) = match Sign::from_operation(&run.report, op) {
+            Sign::Harmful if is_victim(canvas, op) => (Tone::Bad, Priority::Outcome),
             Sign::Harmful => (Tone::BadStrong, Priority::Outcome),
             Sign::Rejected => (Tone::FenceStrong, Priority::Outcome),
             _ if canvas.is_quiet() => return,
@@ -106,6 +107,14 @@ impl ResourceTrack {
                 _ => accepted("all harmful"),
             },
             (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
+            (Sign::Harmful, None) => {
+                texts![
+                    "accepted, late and harmful",
+                    "accepted, but late",
+                    "accepted,\nbut late",
+                    "accepted late"
+                ]
+            }
             (Sign::Rejected, _) => rejection_texts(canvas, op),
             (Sign::Deduplicated, _) => texts!["skipped"],
             // A series may be late only in part.
@@ -123,7 +132,7 @@ impl ResourceTrack {
     fn harm_texts(&self, canvas: &Canvas<'_>, op: &Operation, harm: &Harm) -> Vec<String> {
         if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() {
             let verb = canvas.info.effect_verb(self.process);
-            return texts!["accepted, {verb} again", "accepted again", "accepted"];
+            return texts!["accepted, {verb} again", "accepted,\n{verb} again"];
         }
         // The entry of a log is labeled by its timing rather than by its cost.
         if matches!(self.data, DataDisplay::Entries)
@@ -133,7 +142,7 @@ impl ResourceTrack {
         }
 
         let cost = &harm.cost;
-        let mut texts = accepted(cost);
+        let mut texts = texts!["accepted, {cost}", "accepted,\n{cost}", "accepted"];
         if let Some(token) = op.token.filter(|token| *token == op.highest_before)
             && op.stale
             && canvas.info.compares_tokens(op.resource)
@@ -171,7 +180,9 @@ impl ResourceTrack {
 
         // Start level with the mark, and then move toward the client.
         let rows = [0, 9, 18, 24].map(|dy| 3 + dy * toward_client);
-        rows.into_iter().flat_map(sides).collect()
+        // A knob on the mark takes up the nearer places.
+        let beside_knob = Placement::either_side(at, 32, 3);
+        rows.into_iter().flat_map(sides).chain(beside_knob).collect()
     }
 
     /// Returns whether an operation is marked on a line rather than at the edge of a cell.
@@ -225,6 +236,13 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
         texts.insert(0, format!("{} by {}", texts[0], canvas.info.name(op.resource)));
     }
     texts
+}
+
+/// Returns whether a holder's write lost an update only because a late write had landed before it.
+pub(crate) fn is_victim(canvas: &Canvas<'_>, op: &Operation) -> bool {
+    let earlier =
+        canvas.history.accepted_writes(op.resource).take_while(|it| it.record < op.record);
+    !op.late && earlier.last().is_some_and(|it| canvas.run.report.is_intrusion(it.record))
 }
 
 fn has_several_resources(canvas: &Canvas<'_>) -> bool {

@@ -35,7 +35,7 @@ use effects::Rows;
 use levels::Levels;
 
 pub(crate) use effects::{Effect, short_name};
-pub(crate) use marks::{Signs, label_priority};
+pub(crate) use marks::{Signs, is_victim, label_priority};
 
 /// The contents and geometry of a resource's lane: an optional fence, then a band of data.
 pub(crate) struct ResourceTrack {
@@ -136,8 +136,8 @@ impl ResourceTrack {
         const DOTS_HEIGHT: Px = px(26);
         const CELL_HEIGHT: Px = px(38);
 
-        // A steady lane keeps the room for its fence, so that nothing moves with the switch.
-        let has_fence_room = self.is_fenced || (metrics.steady && self.can_have_fence);
+        // The lane keeps the room for its fence, so that nothing moves with the switch.
+        let has_fence_room = self.is_fenced || (metrics.keeps_fence_room && self.can_have_fence);
         self.floor = if has_fence_room { start + FENCE_HEIGHT } else { start };
         // The lowest token is just above the floor, and the highest just below the top of the lane.
         self.levels.arrange(self.floor - px(2), start + px(2));
