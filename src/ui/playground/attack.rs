@@ -24,18 +24,25 @@ pub(super) struct AttackProps {
     pub dispatch: Callback<Command>,
 }
 
-/// Renders Attack for a harmless run of an unprotected design, or the assumptions of a protected design.
+/// Renders Attack for a harmless run. A protected design can be attacked only through its assumptions.
 pub(super) fn attacks(props: &AttackProps) -> Html {
     let AttackProps { scenario, design, dispatch } = props;
     if design.conclusion.rating == Rating::Protected {
         return html! {
-            <div id={ASSUMPTIONS_ID} popover="auto" class="card drop-menu" data-testid="assumptions">
-                <b>{ "The protection lasts as long as" }</b>
-                <ul>{ for design.conclusion.assumes.iter().map(|it| assumption(props, it)) }</ul>
-                <a href="?page=check" onclick={follow(dispatch, Command::GoTo(Place::Check))}>
-                    { "See the full report" }
-                </a>
-            </div>
+            <>
+                if !design.conclusion.assumes.is_empty() {
+                    <button type="button" class="button" popovertarget={ASSUMPTIONS_ID}
+                        data-testid="attack-assumptions">{ "Attack" }</button>
+                }
+                <div id={ASSUMPTIONS_ID} popover="auto" class="card drop-menu"
+                    data-testid="assumptions">
+                    <b>{ "No timing breaks this design, as long as" }</b>
+                    <ul>{ for design.conclusion.assumes.iter().map(|it| assumption(props, it)) }</ul>
+                    <a href="?page=check" onclick={follow(dispatch, Command::GoTo(Place::Check))}>
+                        { "See the full report" }
+                    </a>
+                </div>
+            </>
         };
     }
 

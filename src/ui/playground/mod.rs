@@ -117,7 +117,8 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 onhelp={dispatch.reform(move |()| help.clone())}
             />
             if !column::is_beside_drawing(app, context) {
-                <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
+                <Popover app={settled.clone()} is_hidden={app.document.is_dragging()}
+                    is_sheet={context.phone} {dispatch} />
             }
         </div>
     }

@@ -12,6 +12,7 @@ use crate::ui::window::use_window_event;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use leaseline_draw::Shared;
+use leaseline_engine::sim::protocol::RequestKind;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -29,6 +30,9 @@ pub(super) struct PopoverProps {
     pub is_hidden: bool,
     #[prop_or_default]
     pub is_docked: bool,
+    /// Whether it is a bottom sheet, which covers a part of the drawing.
+    #[prop_or_default]
+    pub is_sheet: bool,
     pub dispatch: Callback<Command>,
 }
 
@@ -37,7 +41,8 @@ pub(super) struct PopoverProps {
 /// The component stays mounted, because Yew runs the effects of a first render early, before the
 /// timeline has outlined the item.
 #[component]
-pub(super) fn Popover(PopoverProps { app, is_hidden, is_docked, dispatch }: &PopoverProps) -> Html {
+pub(super) fn Popover(props: &PopoverProps) -> Html {
+    let PopoverProps { app, is_hidden, is_docked, is_sheet, dispatch } = props;
     let selection = app.selection().filter(|_| app.settings.edit);
     let node = use_node_ref();
     use_dismissal(&node, dispatch);
@@ -68,6 +73,9 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, is_docked, dispatch }: &Pop
         is_hidden.then_some("is-hidden")
     );
 
+    // The reason for a write's fate is about the lanes that a tall sheet would cover.
+    let folds_settings = *is_sheet
+        && matches!(selection, Selection::Message(name) if name.kind == RequestKind::Write && !name.reply);
     let onclose = click(dispatch, Command::Select(None));
     html! {
         <div ref={node} {class} role="dialog" aria-labelledby="popover-title"
@@ -76,7 +84,14 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, is_docked, dispatch }: &Pop
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
                 { close_button("close-popover", onclose) }
             </div>
-            { inspector(app, selection, dispatch) }
+            if folds_settings {
+                <details key={format!("{selection:?}")} class="more folded-settings">
+                    <summary data-testid="unfold-settings">{ "Settings" }</summary>
+                    { inspector(app, selection, dispatch) }
+                </details>
+            } else {
+                { inspector(app, selection, dispatch) }
+            }
             // These change with every setting, so no control may follow them.
             if !effects.is_empty() {
                 <div class="effect" data-testid="effect">
@@ -208,8 +223,16 @@ fn place(popover: &HtmlElement, selection: Selection) {
     // A bottom sheet cannot move, so the page scrolls instead.
     let is_sheet = current.width >= editor.width;
     if is_sheet {
-        if let Some(item) = obstacles.item.filter(|item| item.bottom() + GAP > current.top) {
-            web::scroll_down(item.bottom() + GAP - current.top);
+        let Some(item) = obstacles.item else { return };
+        // A message is explained by the other lanes, so they stay in view as far as it does itself.
+        let axis = web::find(".editor [data-testid=time-axis]").as_ref().map(rect);
+        let lanes_end = axis
+            .filter(|_| matches!(selection, Selection::Message(_)))
+            .map_or(0.0, |axis| axis.top);
+        let for_lanes = (lanes_end - current.top).min(item.top - GAP);
+        let distance = for_lanes.max(item.bottom() + GAP - current.top);
+        if distance > 0.0 {
+            web::scroll_down(distance);
         }
         return;
     }
