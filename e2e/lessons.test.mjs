@@ -116,12 +116,12 @@ test("answers can be given in the drawing, and the menu remembers them", async (
     page.getByRole("button", { name: "Put “Check” on Storage" }),
   );
   assert.equal(await taskState(page), "solved", "a placed guard can be moved");
-  await press(page, "lesson-next");
+  await press(page, "step-3");
   await press(page, "instant-3");
   assert.equal(await taskState(page), "solved");
   await page.reload();
   await ready(page);
-  assert.equal(await page.getByTestId("score-two-holders-fenced").textContent(), "2 of 5");
+  assert.equal(await page.getByTestId("score-two-holders-fenced").textContent(), "2 of 6");
 });
 
 test("in a short frame, the answers in the drawing shrink with it", async (t) => {

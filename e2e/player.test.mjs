@@ -163,7 +163,7 @@ test("a presented lesson has larger text, and a clicker plays each task before i
 });
 
 test("a recap card opens its lesson", async (t) => {
-  const page = await open(t, lesson("two-holders-fenced", 6));
+  const page = await open(t, lesson("two-holders-fenced", 7));
   await press(page, "recap-1");
   assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[1].title);
 });
@@ -210,9 +210,9 @@ test("each kind of task passes axe", async (t) => {
   for (const [name, number, button, screen] of [
     ["two-holders", 2, "show-me", {}],
     ["two-holders-fenced", 1, "answer-1", { viewport: PHONE, hasTouch: true }],
-    ["two-holders-fenced", 2, "answer-1", { colorScheme: "dark" }],
+    ["two-holders-fenced", 3, "answer-1", { colorScheme: "dark" }],
     ["challenges", 2, "attack", { viewport: PHONE, colorScheme: "dark" }],
-    ["two-holders-fenced", 5, "lesson-skip", {}],
+    ["two-holders-fenced", 6, "lesson-skip", {}],
   ]) {
     await t.test(`${name}, step ${number}`, async (t) => {
       const page = await open(t, { ...lesson(name, number), ...screen });

@@ -103,7 +103,10 @@ async function setControls(page, input, { controls, answer }) {
     const chosen = options?.find(({ value, set }) =>
       Object.entries(set ?? { [path]: value }).every(isInAnswer),
     );
-    if (chosen) await input.press(page, option(page, label, chosen.label));
+    if (chosen && (await page.getByRole("switch", { name: label }).count())) {
+      const toggle = page.getByRole("switch", { name: label });
+      if ((await toggle.isChecked()) !== (chosen.label === "on")) await input.press(page, toggle);
+    } else if (chosen) await input.press(page, option(page, label, chosen.label));
     // Two controls can share one handle, which has the pointer of only one of them.
     if (!options && path in answer && (await handle(page, path).count())) {
       await input.slide(page, handle(page, path), sliderValue(answer[path]));

@@ -24,8 +24,6 @@ use std::rc::Rc;
 pub(crate) enum Command {
     /// Opens a gallery scenario by name.
     SelectScenario(String),
-    /// Opens the default scenario with fencing on.
-    ShowFix,
     /// Opens a variant, or the base scenario for `None`.
     SelectVariant(Option<String>),
     /// Opens a scenario from JSON or a figure. Invalid input opens in the text editor instead.

@@ -65,7 +65,7 @@ pub fn resolve_step(lesson: &str, index: usize) -> (&str, usize) {
     match (lesson, index) {
         ("old-leader", 3..) => ("lease-reads", index - 3),
         ("challenges", 2) => ("challenges", 0),
-        ("challenges", 3) => ("two-holders-fenced", 5),
+        ("challenges", 3) => ("two-holders-fenced", 6),
         _ => (lesson, index),
     }
 }
@@ -94,8 +94,11 @@ pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
 /// The scenario that the playground opens by default.
 pub const DEFAULT_SCENARIO: &str = "two-deposits";
 
-/// The variant of [`DEFAULT_SCENARIO`] that differs only in having fencing on.
-pub const FENCED_VARIANT: &str = "fenced";
+/// The lesson with the screen that shows the fix on its own.
+pub const FIX_LESSON: &str = "two-holders-fenced";
+
+/// The index of that screen among the lesson's steps.
+pub const FIX_STEP: usize = 5;
 
 /// Returns the file name of the picture of a scenario or variant. The build writes these files to
 /// the site's `pictures/` directory.

@@ -34,6 +34,7 @@ use serde_json::Value;
 use std::rc::Rc;
 
 pub(crate) use leaseline_course::gallery::{COURSE_LENGTH, LESSONS};
+use leaseline_course::gallery::{FIX_LESSON, FIX_STEP};
 
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -190,6 +191,13 @@ impl OpenLesson {
             attempts_by_step.push(valid.map_or_else(Vec::new, |progress| progress.attempts(step)));
         }
         attempts_by_step
+    }
+
+    /// Returns whether this is the screen of the fix, and the user came straight to it.
+    pub(crate) fn has_skipped_to_fix(&self) -> bool {
+        self.source.lesson_name() == Some(FIX_LESSON)
+            && self.index == FIX_STEP
+            && self.first_index == FIX_STEP
     }
 
     /// Returns all steps.

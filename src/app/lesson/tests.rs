@@ -170,6 +170,8 @@ fn the_course_ends_in_a_playground_where_fencing_works() {
     let mut app = at_step(LESSONS[COURSE_LENGTH - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none());
+    assert!(app.shown().run().report.is_clean());
+    app.apply(Command::Edit(Edit::Cure(false)));
     assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
     app.apply(Command::Edit(Edit::Cure(true)));
     assert!(app.shown().run().report.is_clean());
@@ -191,9 +193,9 @@ fn the_course_is_short_and_so_is_each_topic() {
     let mut count = 0;
     for_each_step(|_, lesson| {
         count += 1;
-        assert!(lesson.steps().len() <= 6, "{}", lesson.title());
+        assert!(lesson.steps().len() <= 7, "{}", lesson.title());
     });
-    assert!(count < 43, "{count} steps");
+    assert!(count <= 43, "{count} steps");
 }
 
 #[test]

@@ -18,7 +18,7 @@ use crate::app::run::Run;
 use crate::app::state::App;
 use crate::app::viewport::Viewport;
 use leaseline_analysis::sweep::{Edge, Parameter};
-use leaseline_course::gallery::{DEFAULT_SCENARIO, FENCED_VARIANT};
+use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::figure::{FigureSource, is_svg};
 use leaseline_draw::view::Folding;
 use leaseline_engine::scenario::{self, Document, Errors, Scenario};
@@ -34,7 +34,6 @@ impl App {
                 Ok(version) => self.open(version),
                 Err(error) => panels.notify(error),
             },
-            Command::ShowFix => self.try_open(fenced_default()),
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text, None),
@@ -448,10 +447,6 @@ impl App {
         self.viewport = Viewport::new(self.shown());
         self.panels.clear_errors();
     }
-}
-
-fn fenced_default() -> Result<Version, Errors> {
-    Version::new(built_in(DEFAULT_SCENARIO).source, Some(FENCED_VARIANT.to_owned()))
 }
 
 /// Returns the JSON of the scenario that "New" opens: the playground's own, without its pause.

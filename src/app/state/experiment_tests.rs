@@ -5,7 +5,9 @@ use crate::app::command::Command;
 use crate::app::edit::experiment::Experiment;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{ClientEdit, Edit, MessageEdit, NewStep, PauseEdit, PauseRef, StepEdit};
+use crate::app::lesson::LessonCommand;
 use crate::app::state::{App, early_pause, page};
+use leaseline_course::gallery::{FIX_LESSON, FIX_STEP};
 use leaseline_engine::Verdict;
 use leaseline_engine::model::resource::Check;
 use leaseline_engine::model::service::System;
@@ -106,12 +108,18 @@ fn only_fencing_saves_the_deposit_of_the_default_run() {
 }
 
 #[test]
-fn the_shortcut_from_the_course_is_the_default_run_with_fencing_on() {
-    let mut switched = page("two-deposits");
-    switched.apply(Command::Edit(Edit::Cure(true)));
+fn the_course_goes_from_the_fix_to_the_students_own_design() {
     let mut app = page("paused-holder");
-    app.apply(Command::ShowFix);
-    assert_eq!(app.scenario(), switched.scenario());
+    let name = Some(FIX_LESSON.to_owned());
+    app.apply(Command::Lesson(LessonCommand::Open { name, step_index: FIX_STEP }));
+    assert!(app.lesson().unwrap().has_skipped_to_fix() && !app.lesson().unwrap().is_solved());
+    app.set_first_handle(8_000_000);
+    assert!(app.lesson().unwrap().is_solved());
+
+    app.apply(Command::Lesson(LessonCommand::Next));
+    app.apply(Command::Lesson(LessonCommand::Next));
+    assert!(app.lesson().is_none() && app.scenario().is_fenced());
+    assert_eq!(balance(&app), 170);
 
     let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
     edit_program(&mut app, experiment.toggle);

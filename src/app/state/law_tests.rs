@@ -503,9 +503,8 @@ fn the_report_and_the_course_leave_the_playground_as_it_was() {
 
         let mut app = App::from_page_load(&Route::default(), None, None);
         app.last_playground = last;
-        while app.lesson().is_some() {
-            app.apply(Command::Lesson(LessonCommand::Next));
-        }
+        app.apply(Command::Lesson(LessonCommand::Next));
+        app.apply(Command::GoTo(Place::Playground));
         assert_eq!(app.scenario(), expected.scenario());
     }
 }

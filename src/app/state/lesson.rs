@@ -10,7 +10,7 @@ use crate::app::document::OpenDocument;
 use crate::app::document::version::Version;
 use crate::app::edit::Edit;
 use crate::app::lesson::progress::TaskStatus;
-use crate::app::lesson::{LessonCommand, OpenLesson, TaskCommand};
+use crate::app::lesson::{COURSE_LENGTH, LessonCommand, OpenLesson, TaskCommand};
 use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
@@ -122,7 +122,10 @@ impl App {
         }
         match lesson.successor() {
             Some(name) => self.apply_lesson_command(LessonCommand::start(name)),
-            None if lesson.gallery_index().is_some() && !self.settings.is_embedded() => {
+            // The course hands over the design that the student has built. A topic has none.
+            None if lesson.gallery_index() >= Some(COURSE_LENGTH)
+                && !self.settings.is_embedded() =>
+            {
                 self.go_to(Place::Playground);
             }
             None => self.open_in_playground(),

@@ -1,11 +1,8 @@
 //! A recap: one card per rule, with a thumbnail of the lesson step that taught the rule.
-//!
-//! It can also compare the strips of outcomes with fencing off and on.
 
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::document::version::Version;
-use crate::app::edit::cure;
 use crate::app::lesson::{COURSE_LENGTH, LessonCommand, OpenLesson};
 use crate::app::run::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
@@ -14,8 +11,8 @@ use crate::ui::widgets::click;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
-use leaseline_engine::scenario::{Recap, Scenario};
+use leaseline_draw::view::{Layout, SceneOptions};
+use leaseline_engine::scenario::{Cure, Recap, Scenario};
 use leaseline_engine::sim::time::Instant;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -34,12 +31,7 @@ pub(super) fn recap(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let cards = step.recap.iter().zip(1..).map(|(rule, number)| {
         part(CardProps { number, rule: rule.clone(), dispatch: dispatch.clone() }, card)
     });
-    html! {
-        <>
-            <ol class="recap">{ for cards }</ol>
-            if step.strip { { part(lesson.progress.attempt.clone(), strips) } }
-        </>
-    }
+    html! { <ol class="recap">{ for cards }</ol> }
 }
 
 /// Renders the links to the topics after the last step of the course.
@@ -50,7 +42,13 @@ pub(super) fn topics(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html 
     }
     let buttons = titles().skip(COURSE_LENGTH).map(|(name, title)| {
         let onclick = click(dispatch, Command::Lesson(LessonCommand::start(name)));
-        html! { <li><button type="button" class="quiet-button" {onclick}>{ title }</button></li> }
+        html! {
+            <li>
+                <button type="button" class="quiet-button" {onclick}>
+                    { part(name, subject) }{ title }
+                </button>
+            </li>
+        }
     });
     html! {
         <nav class="topics" aria-label="Going further">
@@ -60,27 +58,12 @@ pub(super) fn topics(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html 
     }
 }
 
-/// Renders the outcome of every length of the pause, with fencing and without.
-fn strips(scenario: &Rc<Scenario>) -> Html {
-    let Ok(scenario) = cure::turned_on(scenario) else { return Html::default() };
-    let Ok(run) = scenario.run() else { return Html::default() };
-    let strip = Strip::of_main_handle(&scenario, &run).standing_alone();
-    let info = &run.plan.run_info;
-    let hidden_lanes: &Vec<_> =
-        &info.clients().chain(info.nodes()).chain(info.resources()).collect();
-    let picture = |width: u32| {
-        let options = SceneOptions { hidden_lanes, strip: Some(&strip), ..Default::default() };
-        let scene = Rc::new(Scene::with_options(&run, &Layout::full(width), options));
-        timeline(&TimelineProps::picture(scene, format!("strip-{width}")))
-    };
-    html! {
-        <div class="recap-strips">
-            <figure data-testid="recap-strip">
-                <figcaption>{ "With fencing, and without" }</figcaption>
-                <div class="strip-wide">{ picture(LessonDrawing::WIDTH) }</div>
-                <div class="strip-narrow">{ picture(LessonDrawing::PHONE_WIDTH) }</div>
-            </figure>
-        </div>
+/// Names the subject of a topic that is not about a lock and its storage.
+fn subject(name: &&'static str) -> Html {
+    match Version::lesson(name).map(|version| version.scenario.cure()) {
+        Ok(Cure::IdempotencyKeys) => "Payments: ".into(),
+        Ok(Cure::ReadIndex) => "Raft: ".into(),
+        Ok(Cure::Fencing) | Err(_) => Html::default(),
     }
 }
 

@@ -19,7 +19,7 @@ use crate::ui::lesson::text::MarkupRenderer;
 use crate::ui::navigation::follow;
 use crate::ui::widgets::{Choice, STATUS_ID, TimeField, input_text, menu, time_field};
 use crate::web;
-use leaseline_course::gallery::{DEFAULT_SCENARIO, FENCED_VARIANT};
+use leaseline_course::gallery::{FIX_LESSON, FIX_STEP, LESSONS};
 use leaseline_engine::scenario::{Paragraph, Span, Task};
 use leaseline_engine::sim::time::Duration;
 use std::iter;
@@ -55,6 +55,12 @@ impl Feedback {
     fn for_status(lesson: &OpenLesson) -> Option<Self> {
         let progress = &lesson.progress;
         Some(match &progress.status {
+            // Trying the other setting after solving a task is not a mistake.
+            TaskStatus::Failed(reason)
+                if !lesson.needs_solution() && lesson.answers().is_empty() =>
+            {
+                Self::neutral(vec![reason.clone()])
+            }
             TaskStatus::Failed(reason) => {
                 Self { class: "is-wrong", prefix: "Not yet. ", text: vec![reason.clone()] }
             }
@@ -202,14 +208,23 @@ fn is_first_screen(app: &App, lesson: &OpenLesson) -> bool {
     is_page && lesson.gallery_index() == Some(0) && lesson.index() == 0
 }
 
-/// Renders the link to the fix, for a visitor who has seen the problem and may not stay for the course.
+/// Renders the link to the fix, for a visitor who has seen the problem and may not stay for the
+/// course, and the link back from there.
 fn shortcut(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    html! {
-        if is_first_screen(app, lesson) && lesson.is_solved() && app.settings.playground {
-            <a class="quiet-button" data-testid="show-fix"
-                href={format!("?scenario={DEFAULT_SCENARIO}&variant={FENCED_VARIANT}")}
-                onclick={follow(dispatch, Command::ShowFix)}>{ "Skip ahead to the fix" }</a>
-        }
+    let link = |testid: &'static str, label: &str, name: &str, step_index: usize| {
+        let href = format!("?lesson={name}&step={}", step_index + 1);
+        let open = LessonCommand::Open { name: Some(name.to_owned()), step_index };
+        let onclick = follow(dispatch, Command::Lesson(open));
+        html! { <a class="quiet-button" data-testid={testid} {href} {onclick}>{ label }</a> }
+    };
+    if !app.settings.playground || app.settings.is_embedded() {
+        Html::default()
+    } else if is_first_screen(app, lesson) && lesson.is_solved() {
+        link("show-fix", "Skip ahead to the fix", FIX_LESSON, FIX_STEP)
+    } else if lesson.has_skipped_to_fix() {
+        link("leave-fix", "← Back to lesson 1", LESSONS[0], 1)
+    } else {
+        Html::default()
     }
 }
 
@@ -284,7 +299,11 @@ fn can_go_on(app: &App, lesson: &OpenLesson) -> bool {
 }
 
 fn can_go_back(app: &App, lesson: &OpenLesson) -> bool {
-    if app.settings.is_embedded() { lesson.can_go_back_when_embedded() } else { lesson.index() > 0 }
+    if app.settings.is_embedded() {
+        lesson.can_go_back_when_embedded()
+    } else {
+        lesson.index() > 0 && !lesson.has_skipped_to_fix()
+    }
 }
 
 fn next_label(lesson: &OpenLesson) -> &'static str {

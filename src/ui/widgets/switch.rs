@@ -26,9 +26,16 @@ pub(crate) struct SwitchButton {
     pub command: Command,
 }
 
+impl Switch {
+    /// Returns whether the options are just "off" and "on".
+    pub(crate) fn is_toggle(&self) -> bool {
+        self.options.iter().map(|option| option.label.as_str()).eq(["off", "on"])
+    }
+}
+
 /// Renders a switch that is either on or off.
 pub(crate) fn toggle(
-    label: &'static str,
+    label: &str,
     testid: &'static str,
     is_on: bool,
     onclick: Callback<MouseEvent>,
@@ -54,8 +61,13 @@ pub(crate) fn messages_switch(current: ViewMode, dispatch: &Callback<Command>) -
     }
 }
 
-/// Renders a switch as a row of buttons, with the selected option pressed.
+/// Renders a switch as a row of buttons, with the selected option pressed, or else as a toggle.
 pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Html {
+    if switch.is_toggle() {
+        let is_on = switch.selected == Some(1);
+        let other = &switch.options[usize::from(!is_on)];
+        return toggle(&switch.label, "switch", is_on, click(dispatch, other.command.clone()));
+    }
     let buttons = switch.options.iter().enumerate().map(|(index, SwitchButton { label, command })| {
         let pressed = if switch.selected == Some(index) { "true" } else { "false" };
         html! {

@@ -263,7 +263,7 @@ fn a_handle_solves_its_task_only_within_the_boundaries() {
 fn harmless_runs_that_miss_the_point_solve_nothing() {
     let shortcuts = [
         ("4.2", json!({ "/clients/0/steps/3/work": "3.5s", "/clients/0/steps/5/work": "100ms" })),
-        ("5.4", json!({ PAUSE: "1s" })),
+        ("5.5", json!({ PAUSE: "1s" })),
         ("6.4", json!({ CHECK: "token", MARGIN: "9.9s" })),
         ("8.2", json!({ FAULT: "19s" })),
         ("11.1", json!({ PAUSE: "1s" })),
@@ -281,7 +281,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
 
 #[test]
 fn a_guided_fix_names_what_is_missing_before_any_attack() {
-    let causes = [("5.4", "fence"), ("10.5", "lease")];
+    let causes = [("5.5", "fence"), ("10.5", "lease")];
     for (number, cause) in causes {
         let step = step(number);
         let unmet = judge(step.task.as_ref().unwrap(), &step.scenario, None).expect_err(number);
