@@ -38,18 +38,18 @@ test("a word lights up its shape, the balance follows a drag, and success waits 
     assert.match(await page.getByTestId("data-summary").innerText(), /should be \$170/);
     assert.equal(await page.getByTestId("result").count(), 0);
   });
-  assert.match(await page.getByRole("status").innerText(), /^Solved\. Both programs/);
+  assert.match(await page.getByRole("status").innerText(), /^Solved\. A's lock ran out/);
 });
 
 // Only a browser computes what a screen reader gets, and only the page has the worker's answer.
 test("a screen reader hears each task, each new outcome and a changed rating", async (t) => {
-  const page = await open(t, lesson("two-holders-fenced"));
+  const page = await open(t, lesson("two-holders-fenced", 2));
   await press(page, "lesson-skip");
   assert.equal(await page.title(), "Who can stop a stale write? · Leaseline");
   const description = await page.evaluate(() =>
     document.activeElement.ariaDescribedByElements.map((part) => part.innerText).join(" "),
   );
-  assert.match(description, /^The storage remembers .* After which event/);
+  assert.match(description, /^From now on, .* After which event/);
 
   assert.match(await page.getByTestId("transcript").textContent(), /A still thinks it holds/);
 
