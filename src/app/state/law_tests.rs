@@ -503,8 +503,16 @@ fn the_report_and_the_course_leave_the_playground_as_it_was() {
 
         let mut app = App::from_page_load(&Route::default(), None, None);
         app.last_playground = last;
-        app.apply(Command::Lesson(LessonCommand::Next));
         app.apply(Command::GoTo(Place::Playground));
         assert_eq!(app.scenario(), expected.scenario());
     }
+
+    // The design that the course hands over is one undo step.
+    let mut app = App::from_page_load(&Route::default(), None, None);
+    app.last_playground = own.playground_draft();
+    while app.lesson().is_some() {
+        app.apply(Command::Lesson(LessonCommand::Next));
+    }
+    app.apply(Command::Undo);
+    assert_eq!(app.scenario(), own.scenario());
 }

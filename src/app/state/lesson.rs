@@ -122,13 +122,25 @@ impl App {
         }
         match lesson.successor() {
             Some(name) => self.apply_lesson_command(LessonCommand::start(name)),
-            // The course hands over the design that the student has built. A topic has none.
-            None if lesson.gallery_index() >= Some(COURSE_LENGTH)
-                && !self.settings.is_embedded() =>
-            {
-                self.go_to(Place::Playground);
-            }
-            None => self.open_in_playground(),
+            None => match lesson.gallery_index().filter(|_| !self.settings.is_embedded()) {
+                Some(index) if index < COURSE_LENGTH => self.hand_over_design(),
+                // A topic builds no design.
+                Some(_) => self.go_to(Place::Playground),
+                None => self.open_in_playground(),
+            },
+        }
+    }
+
+    /// Opens the design that the course has built. Undo brings back what the playground had before.
+    fn hand_over_design(&mut self) {
+        if self.is_confined_to_lesson() {
+            return;
+        }
+        let own = self.set_aside.take().or_else(|| self.last_document());
+        self.open_in_playground();
+        if let Some(own) = own {
+            let design = std::mem::replace(&mut self.document, own);
+            self.open(design.version().clone());
         }
     }
 

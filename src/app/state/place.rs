@@ -74,7 +74,7 @@ impl App {
     }
 
     /// Returns the playground's document from before this page load, if it can still be opened.
-    fn last_document(&self) -> Option<OpenDocument> {
+    pub(super) fn last_document(&self) -> Option<OpenDocument> {
         OpenDocument::new(self.last_playground.as_ref()?.version().ok()?).ok()
     }
 
