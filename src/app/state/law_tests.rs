@@ -3,7 +3,7 @@
 //! 1. A document has an identity: a command changes no other's entry, and Back undoes no edit.
 //! 2. There is one current scenario, which the text, the file and the entry under Open all hold.
 //! 3. There and back changes nothing.
-//! 4. An edit never cuts the story short.
+//! 4. An edit never cuts the story short, but the run does not wait for a Raft reader's timeout.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -229,9 +229,12 @@ impl Session {
             let endless = Scenario { until: None, ..Scenario::clone(self.app.scenario()) };
             // An example may end early on purpose, and an edit may lead back to it.
             let is_original = !self.app.document.is_edited();
+            let is_raft_switch =
+                endless.group.is_some() && matches!(action, Action::Use(Control::Cure));
             assert!(
-                is_original || !has_finished(&endless.run().unwrap()),
-                "the story is cut short"
+                is_original || is_raft_switch || !has_finished(&endless.run().unwrap()),
+                "the story is cut short in {}",
+                self.app.document.version().to_json()
             );
         }
     }

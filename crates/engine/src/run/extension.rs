@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::report::CutOff;
 use crate::run::{Run, compile};
-use crate::scenario::{Fault, Scenario};
+use crate::scenario::{Action, Client, Fault, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Note;
 use crate::sim::time::{HORIZON, Instant};
@@ -37,7 +37,7 @@ impl Extent {
         Self {
             until: scenario.until,
             is_cut_off: matches!(run.report.cut_off, Some(CutOff::Before(_))),
-            active_count: active_count(run),
+            active_count: active_count(scenario, run),
             last_end: pause_ends.chain(fault_ends).chain(write_ends).max().map(Instant::micros),
         }
     }
@@ -57,12 +57,12 @@ impl Extent {
             return Some(longer);
         }
 
-        // A client may also have nothing left but to notice its loss and quit. A Raft client would only
-        // time out, long after its group's story is over.
+        // A client may also have nothing left but to notice its loss and quit.
         let open_ended = Scenario { until: None, ..edited.clone() };
-        if edited.group.is_none()
-            && after.active_count > self.active_count
-            && open_ended.run().is_ok_and(|longer| active_count(&longer) < after.active_count)
+        if after.active_count > self.active_count
+            && open_ended
+                .run()
+                .is_ok_and(|longer| active_count(edited, &longer) < after.active_count)
         {
             return Some(open_ended);
         }
@@ -95,13 +95,21 @@ impl Scenario {
     }
 }
 
-fn active_count(run: &Run) -> usize {
+fn active_count(scenario: &Scenario, run: &Run) -> usize {
     let history = &run.report.history;
     let is_active = |client: &ProcessId| {
         history.clients[client.index()].program_end.is_none()
             && history.outages_of(*client).all(|outage| outage.has_ended)
     };
-    run.plan.run_info.clients().filter(is_active).count()
+    // A Raft reader would only time out, long after its group's story is over.
+    let is_awaited = |client: &ProcessId| {
+        scenario.group.is_none() || !only_reads(&scenario.clients[client.index()])
+    };
+    run.plan.run_info.clients().filter(is_active).filter(is_awaited).count()
+}
+
+fn only_reads(client: &Client) -> bool {
+    client.steps.iter().all(|step| matches!(step.action, Action::Read { .. }))
 }
 
 /// Returns whether a scenario is valid and its run ends after `at`.
