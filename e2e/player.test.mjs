@@ -41,6 +41,13 @@ test("a word lights up its shape, the balance follows a drag, and success waits 
   assert.match(await page.getByRole("status").innerText(), /^Solved\. A's lock ran out/);
 });
 
+// Only a browser knows which of two boxes is on top.
+test("the hint after a failed attack is not covered", async (t) => {
+  const page = await open(t, lesson("two-holders-fenced", 5));
+  await press(page, "attack");
+  await page.getByTestId("result").getByText("Not yet.").click({ trial: true });
+});
+
 // Only a browser computes what a screen reader gets, and only the page has the worker's answer.
 test("a screen reader hears each task, each new outcome and a changed rating", async (t) => {
   const page = await open(t, lesson("two-holders-fenced", 2));
