@@ -251,7 +251,7 @@ fn an_old_link_opens_the_same_step_or_its_topic() {
         ("old-leader", 4, "until A's answer is wrong"),
         ("old-leader", 7, "Speed up B's clock"),
         ("challenges", 3, "inherited a lock"),
-        ("challenges", 4, "last of the five lessons"),
+        ("challenges", 4, "come down to three rules"),
     ] {
         let app = at_step(name, step);
         let text: String =
